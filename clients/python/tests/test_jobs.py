@@ -11,7 +11,7 @@ import pytest
 from harness import messages_for, wait_until
 
 import vez
-from vez import testing
+from vez import _publisher, testing
 
 
 @pytest.mark.parametrize(
@@ -280,6 +280,20 @@ def test_members_wait_for_a_full_backlog_in_order(broker, client, queue):
         assert seen
     wait_until(lambda: client.lookup(batch).counts.all_succeeded)
     assert seen == list(range(200))
+
+
+def test_member_keeps_its_retry_key_at_a_full_backlog(broker, client, queue, monkeypatch):
+    client.declare_queue(queue, per_tenant=vez.Limits(backlog=1))
+    blocker = client.publish(queue, "x", tenant="acme", handle=True)
+    retries, identify = [], _publisher._Outbox._identify
+    with client.batch(vez.Message(broker.create_queue(), "x", tenant="acme")) as batch:
+        monkeypatch.setattr(
+            _publisher._Outbox, "_identify", lambda *args: retries.append(identify(*args)) or retries[-1]
+        )
+        batch.publish(vez.Message(queue, "x"))
+        wait_until(lambda: len(retries) >= 3)
+        client.cancel(blocker)
+    assert [(each.key, each.positions) for each in retries[1:3]] == [(retries[0].key, [0])] * 2
 
 
 def test_member_times_out_without_holding_up_other_tenants(broker, client, queue):

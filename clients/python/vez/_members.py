@@ -6,10 +6,11 @@ import threading
 import time
 from collections import deque
 from concurrent.futures import Future
+from typing import NamedTuple
 
 from ._errors import BACKLOG_FULL, VezError
 from ._proto import service_pb2
-from ._publisher import Publisher
+from ._publisher import Outcome, Publisher
 
 # The producer waits while the unconfirmed members exceed this size. Each counts with 2 KiB more than its own.
 _BUFFER_BYTES = 4 * 1024 * 1024
@@ -22,6 +23,11 @@ _CHUNK_MAX = 512
 _FIRST_DELAY_SECONDS = 0.05
 
 
+class _Member(NamedTuple):
+    message: service_pb2.NewMessage
+    rejected: Outcome | None = None  # Its last attempt.
+
+
 class Members:
     """The unconfirmed members of one batch. They wait here, because in the publisher they would hold up other tenants.
 
@@ -32,7 +38,7 @@ class Members:
         self._publisher = publisher
         self._changed = threading.Condition()
         # All fields below are guarded by the condition.
-        self._queues: dict[str, deque[service_pb2.NewMessage]] = {}
+        self._queues: dict[str, deque[_Member]] = {}
         self._bytes = 0
         self._room: Future[None] | None = None
         self._failure: BaseException | None = None
@@ -44,7 +50,7 @@ class Members:
                 raise self._failure
             if queue not in self._queues:
                 threading.Thread(target=self._run, args=[queue], name=f"vez-batch-{queue}", daemon=True).start()
-            self._queues.setdefault(queue, deque()).append(member)
+            self._queues.setdefault(queue, deque()).append(_Member(member))
             self._bytes += member.ByteSize() + _MEMBER_BYTES
             if self._bytes > _BUFFER_BYTES and self._room is None:
                 self._room = Future()
@@ -80,7 +86,7 @@ class Members:
         except BaseException as failure:
             self.abort(failure)
 
-    def _next_chunk(self, queue: str, size: int) -> list[service_pb2.NewMessage]:
+    def _next_chunk(self, queue: str, size: int) -> list[_Member]:
         with self._changed:
             waiting = self._queues[queue]
             chunk = [waiting.popleft() for _ in range(min(size, len(waiting)))] if self._failure is None else []
@@ -89,16 +95,18 @@ class Members:
             self._notify()
             return chunk
 
-    def _send(self, queue: str, chunk: list[service_pb2.NewMessage]) -> tuple[int, VezError | None]:
+    def _send(self, queue: str, chunk: list[_Member]) -> tuple[int, VezError | None]:
         """Returns the number of accepted members, and why the others must wait. Raises any other error."""
-        errors = [each.exception() for each in self._publisher.send(queue, chunk, may_block=False)]
+        members = [each.message for each in chunk]
+        outcomes = self._publisher.send(queue, members, may_block=False, earlier=[each.rejected for each in chunk])
+        errors = [each.exception() for each in outcomes]
         rejected, rejection = [], None
         with self._changed:
-            for member, error in zip(chunk, errors):
+            for member, outcome, error in zip(members, outcomes, errors):
                 if error is None:
                     self._bytes -= member.ByteSize() + _MEMBER_BYTES
                 elif isinstance(error, VezError) and error.reason == BACKLOG_FULL:
-                    rejected.append(member)
+                    rejected.append(_Member(member, outcome))
                     rejection = error
                 else:
                     raise error

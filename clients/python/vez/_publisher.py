@@ -8,6 +8,7 @@ import threading
 import time
 import uuid
 from collections import OrderedDict
+from collections.abc import Sequence
 from concurrent.futures import Future
 from itertools import islice
 from queue import SimpleQueue
@@ -62,6 +63,7 @@ class Outcome(Future[Published]):
     def __init__(self, queue: str) -> None:
         self._queue = queue
         self._unseen: BaseException | None = None
+        self._sent_in: tuple[_FirstAttempt, int] | None = None  # For a failed message: its retry key and position.
         super().__init__()
 
     def cancel(self) -> bool:
@@ -124,6 +126,11 @@ class _Outgoing:
         self.first: _FirstAttempt | None = None
         self.position = 0  # Its index in the first attempt.
 
+    def resume(self, earlier: Outcome | None, needed_until: float) -> None:
+        """Keeps the retry key of an earlier call, whose unanswered attempt may still reach the broker."""
+        if earlier and earlier._sent_in and earlier._sent_in[0].ends_at > needed_until:
+            self.first, self.position = earlier._sent_in
+
     def published(self, queue: str, result: service_pb2.PublishResult) -> Published:
         return Published(result.message_id, _STATUSES[result.status], queue, self.message.tenant, result.unique_key)
 
@@ -153,8 +160,18 @@ class Publisher:
         """Whether a future's callback is calling. It must not wait for answers, because its thread delivers them."""
         return hasattr(self._thread, "is_own")
 
-    def send(self, queue: str, messages: list[service_pb2.NewMessage], *, may_block: bool = True) -> list[Outcome]:
-        """Hands messages to the outbox of their queue, and then waits while too many are unanswered."""
+    def send(
+        self,
+        queue: str,
+        messages: list[service_pb2.NewMessage],
+        *,
+        may_block: bool = True,
+        earlier: Sequence[Outcome | None] = (),
+    ) -> list[Outcome]:
+        """Hands messages to the outbox of their queue, and then waits while too many are unanswered.
+
+        If messages are sent again, `earlier` has the last outcome of each.
+        """
         _process.claim()
         with self.lock:
             if self._cell:
@@ -176,6 +193,8 @@ class Publisher:
                 self.outboxes[queue] = outbox
             deadline = time.monotonic() + self.timeout
             added = [_Outgoing(queue, each, deadline) for each in messages]
+            for each, outcome in zip(added, earlier):
+                each.resume(outcome, time.time() + min(self.timeout, _RETRY_WINDOW_SECONDS_MAX) / 2)
             outbox.arrival.notify()
             for each in added:
                 outbox.messages[each] = None
@@ -198,6 +217,8 @@ class Publisher:
     def answer(self, answers: list[tuple[_Outgoing, Published | VezError]]) -> None:
         """Completes the futures of messages that have left their outbox. Runs their callbacks, so hold no lock."""
         for outgoing, result in answers:
+            if outgoing.first and isinstance(result, VezError):
+                outgoing.outcome._sent_in = outgoing.first, outgoing.position
             try:
                 if isinstance(result, Published):
                     outgoing.outcome.set_result(result)
