@@ -7,7 +7,7 @@ import (
 	"example.com/vez/internal/proto"
 )
 
-// A batch that waits for room in a backlog must leave most of the publisher's buffer to other messages.
+// Each batch has its own buffer. In the publisher's, members that wait for room in a backlog would block other messages.
 const membersBytes = unansweredBytes / 16
 
 // Batch is an open batch of jobs, and its Handle. Goroutines may share it until the fill function returns.

@@ -75,3 +75,27 @@ func TestFullBacklogTimesOutWithoutBlockingOtherTenants(t *testing.T) {
 	}
 	lookup(t, published, 0, vez.StateCancelling)
 }
+
+func TestManyStalledBatchesDoNotBlockOtherMessages(t *testing.T) {
+	t.Parallel()
+	full, other := queueWith(t, vez.Settings{PerTenant: vez.Limits{Backlog: vez.Int(1)}}), newQueue(t)
+	client, errPublished := newClient(t, vez.Options{Timeout: 2 * patience}), errors.New("published")
+	ctx, cancel := context.WithTimeout(background, patience)
+	defer cancel()
+	var stall func(count int) error
+	stall = func(count int) error {
+		if count == 0 {
+			_, err := client.Publish(ctx, vez.NewMessage(other, nil))
+			must(t, err)
+			return errPublished
+		}
+		_, err := client.Batch(ctx, vez.NewMessage(other, nil, vez.Tenant("acme")), func(batch *vez.Batch) error {
+			must(t, fillWith(full, 900)(batch))
+			return stall(count - 1)
+		})
+		return err
+	}
+	if err := stall(20); !errors.Is(err, errPublished) {
+		t.Fatalf("Got %v", err)
+	}
+}

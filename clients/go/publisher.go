@@ -118,6 +118,7 @@ type publisher struct {
 	mutex      sync.Mutex
 	outboxes   map[string]*outbox
 	unanswered int           // bytes
+	ofMembers  int           // The part of unanswered that batches of jobs limit themselves.
 	answered   chan struct{} // Closed with the next answer.
 	answeredAt time.Time     // When the cell last answered a message, or had none to answer.
 }
@@ -155,6 +156,9 @@ func (p *publisher) send(
 		p.answeredAt = time.Now()
 	}
 	p.unanswered += result.size + messageBytes
+	if backlog != nil {
+		p.ofMembers += result.size + messageBytes
+	}
 	box := p.outboxes[queue]
 	if box == nil {
 		box = &outbox{publisher: p, queue: queue, arrival: make(chan struct{}, 1), bytesMax: firstBatchBytes}
@@ -187,7 +191,7 @@ func (p *publisher) awaitRoom(ctx context.Context, bytes int, start time.Time) e
 			return ErrClosed
 		case ctx.Err() != nil:
 			return ctx.Err()
-		case p.unanswered == 0 || p.unanswered+bytes <= unansweredBytes:
+		case p.unanswered == p.ofMembers || p.unanswered-p.ofMembers+bytes <= unansweredBytes:
 			return nil
 		case time.Since(start) >= p.timeout:
 			return &Error{Code: codes.DeadlineExceeded, message: "not accepted in time: too many messages are awaiting confirmation"}
@@ -262,6 +266,9 @@ func (p *publisher) finish(result *Result, last outcome) {
 	result.timeout.Stop()
 	close(result.done)
 	p.unanswered -= result.size + messageBytes
+	if result.backlog != nil {
+		p.ofMembers -= result.size + messageBytes
+	}
 	close(p.answered)
 	p.answered = make(chan struct{})
 }

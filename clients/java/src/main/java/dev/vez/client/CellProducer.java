@@ -77,7 +77,14 @@ final class CellProducer {
   private long progressNanos;
 
   private int unanswered;
-  private long unansweredBytes;
+
+  /**
+   * The unanswered messages that count towards the limits. Each batch limits its own members, which
+   * would block other messages while they wait for a full backlog.
+   */
+  private int buffered;
+
+  private long bufferedBytes;
   private boolean closing;
 
   /** The number of the last message that {@link #drain} waits for, and how many it still does. */
@@ -155,7 +162,10 @@ final class CellProducer {
         progressNanos = System.nanoTime();
       }
       unanswered++;
-      unansweredBytes += bytes;
+      if (!message.hasBatch()) {
+        buffered++;
+        bufferedBytes += bytes;
+      }
       CompletionStage<Published> answer =
           unsent.add(queue, message, deliverAt, deadlineNanos).minimalCompletionStage();
       // A single message is sent by this thread, because waking the other one takes longer.
@@ -184,9 +194,9 @@ final class CellProducer {
   }
 
   private boolean hasRoom(long bytes) {
-    return unanswered == 0
-        || (unanswered < options.unansweredMessages()
-            && unansweredBytes + bytes <= UNANSWERED_BYTES_MAX);
+    return buffered == 0
+        || (buffered < options.unansweredMessages()
+            && bufferedBytes + bytes <= UNANSWERED_BYTES_MAX);
   }
 
   /** Whether the current thread runs a continuation of a message. */
@@ -399,7 +409,10 @@ final class CellProducer {
   private void answer(Outgoing message, Runnable completion) {
     unanswered--;
     draining -= message.number() <= drainNumber ? 1 : 0;
-    unansweredBytes -= message.bytes();
+    if (!message.isMember()) {
+      buffered--;
+      bufferedBytes -= message.bytes();
+    }
     completions.add(completion);
   }
 

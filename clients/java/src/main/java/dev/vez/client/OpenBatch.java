@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 /** A batch that a producer has opened. */
 final class OpenBatch implements Batch {
 
-  // Members that wait for a full backlog must leave room in the producer for other messages.
+  // Members do not count towards the producer's limits.
   private static final int UNANSWERED_MAX = 1_024;
   private static final int UNANSWERED_BYTES_MAX = 2 << 20;
 

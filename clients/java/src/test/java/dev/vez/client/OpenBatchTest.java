@@ -64,6 +64,31 @@ final class OpenBatchTest {
   }
 
   @Test
+  void shouldPublishOtherMessagesWhileManyBatchesAreStalled() {
+    broker.onBatch = request -> withRoomFor(0, request);
+    try (VezClient patient = new VezClient(broker.channel(), ClientOptions.DEFAULT)) {
+      stallBatches(patient, 17);
+    }
+
+    assertThat(accepted).hasSize(17_000);
+  }
+
+  /** Stalls nested batches until another message has been published. */
+  private void stallBatches(VezClient producer, int count) {
+    if (count == 0) {
+      producer.publish(Message.of("q", "other"));
+      broker.onBatch = request -> withRoomFor(1_000, request);
+      return;
+    }
+    producer.batch(
+        FOLLOW_UP,
+        batch -> {
+          IntStream.range(0, 1_000).forEach(_ -> batch.publish(Message.of("q", "row")));
+          stallBatches(producer, count - 1);
+        });
+  }
+
+  @Test
   void shouldLeaveTheExistingBatchAloneIfTheFollowUpIsSkipped() {
     var skipped =
         PublishResult.newBuilder()
