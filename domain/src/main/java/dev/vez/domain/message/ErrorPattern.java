@@ -1,5 +1,7 @@
 package dev.vez.domain.message;
 
+import java.util.regex.Pattern;
+
 /**
  * Groups errors that differ only in IDs and numbers. A redrive selects messages by their pattern,
  * so a change of these rules needs a new machine version.
@@ -8,6 +10,13 @@ public final class ErrorPattern {
 
   /** Length after which the rest of an error is ignored, in characters of the pattern. */
   private static final int LENGTH_MAX = 200;
+
+  /**
+   * Tells an ID such as {@code req-123} from a job type such as {@code s3-sync-v2}: an ID has an
+   * {@code @}, a separate number, or more than three digits.
+   */
+  private static final Pattern ID =
+      Pattern.compile("@|(?<!\\p{Alnum})\\d+(?!\\p{Alnum})|(\\d\\D*+){4}");
 
   private ErrorPattern() {}
 
@@ -39,7 +48,12 @@ public final class ErrorPattern {
 
   private static int typePrefixLength(String error) {
     int end = error.startsWith("[") ? error.indexOf(' ') : -1;
-    return end > 0 && end < LENGTH_MAX && error.charAt(end - 1) == ']' ? end : 0;
+    return end > 0
+            && end < LENGTH_MAX
+            && error.charAt(end - 1) == ']'
+            && !ID.matcher(error).region(0, end).find()
+        ? end
+        : 0;
   }
 
   private static boolean isInWord(String text, int at) {

@@ -22,6 +22,10 @@ class ErrorPatternTest {
           com.acme.S3Exception: Http2Error 7|com.acme.S3Exception: Http2Error *
           订单123不存在|订单*不存在
           [sync-v2] order 4711 [a1]|[sync-v2] order * [*]
+          [s3-send-2fa] failed|[s3-send-2fa] failed
+          [req-123] failed|[*] failed
+          [a1f07c9e] failed|[*] failed
+          [ann@example.com] failed|[*] failed
           [Errno 111] refused|[Errno *] refused
           the disk is full...|the disk is full...
           """)
