@@ -1559,7 +1559,7 @@ type NewMessage struct {
 	Lane *string `protobuf:"bytes,13,opt,name=lane,proto3,oneof" json:"lane,omitempty"`
 	// Makes the message a member of an open batch of jobs, which may have its follow-up in another queue.
 	// Requires permission to produce for both queues. Fails with BATCH_CLOSED if the batch is not open.
-	// A member cannot have an idempotency key. A message that is skipped does not become a member.
+	// A member cannot have an idempotency key. It can only skip or replace a member of the same batch.
 	Batch *BatchRef `protobuf:"bytes,14,opt,name=batch,proto3" json:"batch,omitempty"`
 	// Opens a batch of jobs, with this message as its follow-up; 0 for an ordinary message. The follow-up is
 	// delivered once the batch is closed and all members have ended. If that takes longer than this many
@@ -1805,7 +1805,8 @@ type PublishResult struct {
 	Result isPublishResult_Result `protobuf_oneof:"result"`
 	// What the publish did; unspecified with a failure.
 	Status PublishStatus `protobuf:"varint,3,opt,name=status,proto3,enum=vez.v1.PublishStatus" json:"status,omitempty"`
-	// The key for Lookup and Cancel; empty if the message has none.
+	// The key for Lookup and Cancel; empty if the message has none. Also empty for a duplicate whose key
+	// does not lead to the original message.
 	UniqueKey string `protobuf:"bytes,4,opt,name=unique_key,json=uniqueKey,proto3" json:"unique_key,omitempty"`
 }
 

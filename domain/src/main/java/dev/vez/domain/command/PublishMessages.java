@@ -74,8 +74,9 @@ public record PublishMessages(
      * Duplicate: the idempotency key was used before. Nothing was done.
      *
      * @param first the message that was accepted with this key
+     * @param isKeyWrong whether the duplicate has a unique key that does not lead to that message
      */
-    record DuplicateKey(MessageId first) implements MessageOutcome {}
+    record DuplicateKey(MessageId first, boolean isKeyWrong) implements MessageOutcome {}
 
     /**
      * An earlier attempt with the same retry key and position was accepted. Nothing was done.

@@ -66,14 +66,14 @@ final class IdempotencyKeys {
             (key, stored, current) -> group.write(key.queue(), stored, current));
   }
 
-  /** Returns the message of which a new one is a duplicate, or null. */
-  @Nullable MessageId findOriginal(MessageQueue queue, NewMessage message) {
+  /** Returns the record of the message of which a new one is a duplicate, or null. */
+  @Nullable IdempotencyKeyRecord findOriginal(MessageQueue queue, NewMessage message) {
     IdempotencyKeyRecord earlier =
         message.idempotencyKey().isEmpty() ? null : find(queue, message.idempotencyKey());
     return earlier != null
             && earlier.published().compareTo(of(queue).validFrom) >= 0
             && (earlier.isInWindow(group.logTimeMicros()) || outlastsWindow(queue, earlier))
-        ? earlier.message()
+        ? earlier
         : null;
   }
 

@@ -23,6 +23,7 @@ import dev.vez.domain.queue.state.Flow;
 import dev.vez.domain.queue.state.GroupState;
 import dev.vez.domain.queue.state.MessageQueue;
 import dev.vez.domain.queue.stats.ActivityListener;
+import dev.vez.domain.record.IdempotencyKeyRecord;
 import dev.vez.domain.record.PayloadRecord;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -106,16 +107,17 @@ final class Publisher {
   }
 
   private MessageOutcome decide(MessageQueue queue, NewMessage message, PublishMessages command) {
-    MessageId first = idempotencyKeys.findOriginal(queue, message);
+    String uniqueKey = message.publication().uniqueKey();
+    IdempotencyKeyRecord first = idempotencyKeys.findOriginal(queue, message);
     if (first != null) {
-      return new MessageOutcome.DuplicateKey(first);
+      return new MessageOutcome.DuplicateKey(
+          first.message(), !uniqueKey.isEmpty() && claims.misses(queue, uniqueKey, first));
     }
     BatchRef batch = message.publication().batch();
     if (batch != null && !members.isOpen(batch)) {
       return new MessageOutcome.BatchClosed();
     }
-    MessageOutcome outcome =
-        resolve(claims.find(queue, message.publication().uniqueKey()), message);
+    MessageOutcome outcome = resolve(claims.find(queue, uniqueKey), message);
     if (!MessageOutcome.isStored(outcome)) {
       return outcome;
     }

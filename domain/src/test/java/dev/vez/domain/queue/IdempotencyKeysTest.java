@@ -48,7 +48,7 @@ class IdempotencyKeysTest {
 
     CommandOutcome repeat = publish(group.keyed("k"));
 
-    assertThat(repeat).isEqualTo(judged(new DuplicateKey(first.id())));
+    assertThat(repeat).isEqualTo(judged(new DuplicateKey(first.id(), false)));
     assertThat(group.counts().pending()).isEqualTo(1);
     group.attach(10);
     assertThat(group.takeDelivered())
@@ -65,7 +65,7 @@ class IdempotencyKeysTest {
     group.term++;
     group.apply(new BecomeLeader(GroupSettings.DEFAULT, 1));
 
-    assertThat(publish(group.keyed("k"))).isEqualTo(judged(new DuplicateKey(first.id())));
+    assertThat(publish(group.keyed("k"))).isEqualTo(judged(new DuplicateKey(first.id(), false)));
     assertThat(group.counts().pending()).isZero();
   }
 
@@ -82,8 +82,8 @@ class IdempotencyKeysTest {
 
     assertThat(applied.outcomes())
         .containsExactly(
-            judged(ACCEPTED, ACCEPTED, new DuplicateKey(first.id()), ACCEPTED),
-            judged(new DuplicateKey(other.id())));
+            judged(ACCEPTED, ACCEPTED, new DuplicateKey(first.id(), false), ACCEPTED),
+            judged(new DuplicateKey(other.id(), false)));
     assertThat(group.counts().pending()).isEqualTo(3);
   }
 
@@ -101,13 +101,13 @@ class IdempotencyKeysTest {
     publish(first);
     ackAll(group);
     group.advance(WINDOW - 1);
-    assertThat(publish(group.keyed("k"))).isEqualTo(judged(new DuplicateKey(first.id())));
+    assertThat(publish(group.keyed("k"))).isEqualTo(judged(new DuplicateKey(first.id(), false)));
 
     group.advance(1);
     NewMessage second = group.keyed("k");
     assertThat(publish(second)).isEqualTo(new PublishMessages.Published());
 
-    assertThat(publish(group.keyed("k"))).isEqualTo(judged(new DuplicateKey(second.id())));
+    assertThat(publish(group.keyed("k"))).isEqualTo(judged(new DuplicateKey(second.id(), false)));
     assertThat(group.store.all(IdempotencyKeyCheckRecord.class)).hasSize(1);
   }
 
@@ -117,13 +117,13 @@ class IdempotencyKeysTest {
     publish(first);
     for (int i = 0; i < 5; i++) {
       group.advance(WINDOW);
-      assertThat(publish(group.keyed("k"))).isEqualTo(judged(new DuplicateKey(first.id())));
+      assertThat(publish(group.keyed("k"))).isEqualTo(judged(new DuplicateKey(first.id(), false)));
     }
 
     group.attach(1);
     assertThat(publish(group.keyed("k")))
         .as("while a consumer has it")
-        .isEqualTo(judged(new DuplicateKey(first.id())));
+        .isEqualTo(judged(new DuplicateKey(first.id(), false)));
 
     group.apply(ack(group.takeDelivered().getFirst()));
     assertThat(publish(group.keyed("k"))).isEqualTo(new PublishMessages.Published());
@@ -199,7 +199,7 @@ class IdempotencyKeysTest {
         .singleElement()
         .satisfies(used -> assertThat(used.message()).isEqualTo(second.id()));
     assertThat(slow.outcome(new PublishMessages(QUEUE, List.of(slow.keyed("k6")))))
-        .isEqualTo(judged(new DuplicateKey(second.id())));
+        .isEqualTo(judged(new DuplicateKey(second.id(), false)));
   }
 
   @Test
@@ -213,7 +213,7 @@ class IdempotencyKeysTest {
     group.advance(SECOND);
 
     assertThat(publish(group.keyed("short"), group.keyed("long")))
-        .isEqualTo(judged(ACCEPTED, new DuplicateKey(first.id())));
+        .isEqualTo(judged(ACCEPTED, new DuplicateKey(first.id(), false)));
   }
 
   @Test
@@ -295,7 +295,7 @@ class IdempotencyKeysTest {
     group.apply(attempt(List.of(group.keyed("used"), own)));
 
     assertThat(group.outcome(attempt(List.of(group.keyed("used"), group.keyed("new")))))
-        .isEqualTo(judged(new DuplicateKey(other.id()), new RetriedRequest(own.id())));
+        .isEqualTo(judged(new DuplicateKey(other.id(), false), new RetriedRequest(own.id())));
   }
 
   private List<NewMessage> plain(int count) {

@@ -7,6 +7,7 @@ import static dev.vez.domain.queue.GroupFixture.ack;
 import static dev.vez.domain.queue.GroupFixture.nack;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.vez.domain.catalogue.CatalogueChange;
 import dev.vez.domain.command.AckAndPublish;
 import dev.vez.domain.command.AttachConsumer;
 import dev.vez.domain.command.CancelMessages;
@@ -51,6 +52,7 @@ import dev.vez.domain.record.LaneMessageRecord;
 import dev.vez.domain.record.LeaseRecord;
 import dev.vez.domain.record.MessageRecord;
 import dev.vez.domain.record.PayloadRecord;
+import dev.vez.domain.record.QueueRecord;
 import dev.vez.domain.record.SweepTask;
 import dev.vez.domain.record.UniqueKeyRecord;
 import dev.vez.domain.record.UnkeyedMessageRecord;
@@ -67,6 +69,37 @@ class MixedJobsTest {
   private static final int SEEDS = Integer.getInteger("vez.seeds", 10);
   private static final List<String> NAMES = List.of("n0", "n1", "n2", "n3", "n4");
   private static final List<String> TENANTS = List.of("a", "b");
+
+  @Test
+  void shouldRemoveAnExpiredHolderOnceIfAPurgeAndARedriveReachIt() {
+    GroupFixture group = GroupFixture.withDeadLetters();
+    NewMessage dead =
+        group
+            .message("a", 1)
+            .with(new Publication.Message(0, 0, "job", 0, 0, null, OnConflict.FAIL));
+    group.apply(new PublishMessages(QUEUE, List.of(dead)));
+    group.attach(1);
+    group.apply(nack(group.takeDelivered().getFirst(), new NackVerdict.DeadLetter()));
+    NewMessage holder =
+        group
+            .message("a", 1)
+            .with(new Publication.Message(0, 1, "job", 0, 0, null, OnConflict.FAIL));
+    QueueId target = new QueueId(2, 0); // Its sweep is due after that of the dead letters.
+    group.applyChange(new CatalogueChange.CreateQueue(new QueueRecord(target, 30_000)));
+    group.apply(new PublishMessages(target, List.of(group.message("a", 1), holder)));
+    group.advance(10_000);
+
+    group.apply(new StartSweep(target, new SweepTask.Purge(null, Long.MAX_VALUE)));
+    group.apply(new StartSweep(DEAD_LETTERS, new SweepTask.Redrive(target, 0, null, null, 0)));
+    group.apply(new Tick());
+
+    assertThat(group.waiting(target))
+        .extracting(it -> it.message().id())
+        .containsExactly(dead.id());
+    assertThat(group.store.all(UniqueKeyRecord.class))
+        .extracting(UniqueKeyRecord::message)
+        .containsExactly(dead.id());
+  }
 
   @Test
   void shouldLetARedrivenMessageTakeItsKeyBackFromItsOutcome() {

@@ -167,7 +167,7 @@ class TenantSettingsTest {
     NewMessage first = group.keyed("1");
     NewMessage second = group.keyed("2");
     assertThat(group.outcome(new PublishMessages(QUEUE, List.of(first, group.keyed("1"), second))))
-        .isEqualTo(judged(accepted(), new MessageOutcome.DuplicateKey(first.id()), full(1)));
+        .isEqualTo(judged(accepted(), new MessageOutcome.DuplicateKey(first.id(), false), full(1)));
     group.attach(1);
     assertThat(group.outcome(new PublishMessages(QUEUE, List.of(second))))
         .isEqualTo(new PublishMessages.Published());

@@ -326,8 +326,11 @@ final class PendingPublish extends PendingRequest<List<Result<PublishedMessage>>
           Result.accepted(resolved.as(holder, PublishedMessage.Status.SKIPPED));
       case PublishMessages.MessageOutcome.Conflict(var claim, var kind) ->
           Result.rejected(new Rejection.UniqueKeyConflict(claim, kind));
-      case PublishMessages.MessageOutcome.DuplicateKey(var first) ->
-          Result.accepted(resolved.as(first, PublishedMessage.Status.DUPLICATE));
+      case PublishMessages.MessageOutcome.DuplicateKey(var first, var isKeyWrong) ->
+          Result.accepted(
+              isKeyWrong
+                  ? new PublishedMessage(first, PublishedMessage.Status.DUPLICATE, "")
+                  : resolved.as(first, PublishedMessage.Status.DUPLICATE));
       case PublishMessages.MessageOutcome.RetriedRequest(var first) ->
           Result.accepted(resolved.as(first, PublishedMessage.Status.CREATED));
       case PublishMessages.MessageOutcome.BacklogFull(var max) ->

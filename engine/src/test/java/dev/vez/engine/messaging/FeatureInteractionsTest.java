@@ -103,7 +103,7 @@ class FeatureInteractionsTest {
 
     if (status == null) {
       assertThat(node.rejected(call))
-          .isEqualTo(new Rejection.UniqueKeyConflict(new KeyClaim(holder, held), rival));
+          .isEqualTo(new Rejection.UniqueKeyConflict(new KeyClaim(holder, held, null), rival));
     } else {
       assertThat(node.accepted(call)).isEqualTo(new PublishedMessage(holderOf("k"), status, "k"));
     }
@@ -166,6 +166,18 @@ class FeatureInteractionsTest {
     drain(JOBS);
 
     assertThat(node.accepted(send(request(JOBS, CONTENT, "b", key(SKIP))))).isEqualTo(duplicate);
+  }
+
+  @Test
+  void shouldNotGiveADuplicateAKeyThatTheOriginalDoesNotHave() {
+    MessageId first = node.accepted(send(request(JOBS, CONTENT, "a", NONE))).id();
+    PublishInput repeat = request(JOBS, CONTENT, "a", key(FAIL));
+    PublishedMessage keyless = new PublishedMessage(first, Status.DUPLICATE, "");
+
+    assertThat(node.accepted(send(repeat))).isEqualTo(keyless);
+    drain(JOBS);
+    publish(JOBS, key(FAIL));
+    assertThat(node.accepted(send(repeat))).isEqualTo(keyless);
   }
 
   @Test
@@ -263,6 +275,28 @@ class FeatureInteractionsTest {
     node.accepted(node.engine().maintenance().cancelAll(JOBS, "default"));
 
     assertThat(drain(ROWS)).isEmpty();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"SKIP, SKIPPED", "REPLACE, REPLACED"})
+  void shouldLetAMemberSkipOrReplaceOnlyWithinItsBatch(OnConflict rule, Status status) {
+    BatchKey batch = open();
+    PublishOptions member = key(rule).withBatch(batch, 0);
+    MessageId outside = publish(ROWS, key(FAIL)).id();
+    var conflict =
+        new Rejection.UniqueKeyConflict(
+            new KeyClaim(outside, KeyClaim.Kind.MESSAGE, null), KeyClaim.Kind.MESSAGE);
+
+    assertThat(node.rejected(send(ROWS, member))).isEqualTo(conflict);
+    publish(JOBS, memberOf(batch));
+    assertThat(then(take(JOBS), next(ROWS, member))).isEqualTo(Result.rejected(conflict));
+    assertThat(drain(ROWS)).containsExactly(outside);
+
+    publish(ROWS, member);
+    assertThat(publish(ROWS, member).status()).isEqualTo(status);
+    BatchKey other = new BatchKey(JOBS, "b", publish(JOBS, followUp("b", FAIL)).id().toString());
+    assertThat(node.rejected(send(ROWS, key(rule).withBatch(other, 0))))
+        .isInstanceOf(Rejection.UniqueKeyConflict.class);
   }
 
   @Test
@@ -371,6 +405,28 @@ class FeatureInteractionsTest {
     assertThat(status("k").state()).isEqualTo(State.PENDING);
     drain(JOBS);
     assertThat(status("k").state()).isEqualTo(State.SUCCEEDED);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void shouldRedriveWithTheKeyOfAnExpiredOrCancelledHolder(boolean isCancelled) {
+    MessageId old = publish(JOBS, key(FAIL)).id();
+    kill(take(JOBS));
+    publish(JOBS, NONE); // Expired messages are only removed from the front.
+    publish(JOBS, new PublishOptions(-1, 1_000, "k", 0, HOUR, null, null, 0, FAIL, false));
+    if (isCancelled) {
+      take(JOBS);
+      Delivery running = take(JOBS);
+      assertThat(cancel("k")).isEqualTo(CancelMessages.Result.RUNNING);
+      redrive();
+      kill(running);
+    } else {
+      node.scheduler.advanceMillis(1_100);
+      redrive();
+    }
+
+    assertThat(holderOf("k")).isEqualTo(old);
+    assertThat(drain(JOBS)).endsWith(old);
   }
 
   @Test

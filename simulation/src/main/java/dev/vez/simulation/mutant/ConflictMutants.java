@@ -40,6 +40,10 @@ final class ConflictMutants {
                 ClassPatch.call(CLAIM, "resolve", "of", code -> code.pop().aload(0)))
             .needing(Feature.SCHEDULES, Feature.RESULTS),
         patched(
+            "member-replaces-outsider",
+            "A member skips or replaces a message outside its batch.",
+            returning(CLAIM, "isWithinReach", true)),
+        patched(
             "released-follow-up-replaced",
             "A follow-up counts as an ordinary message once it is released.",
             ClassPatch.body(

@@ -1,6 +1,5 @@
 package dev.vez.simulation.workload;
 
-import dev.vez.domain.message.KeyClaim;
 import dev.vez.domain.message.OnConflict;
 import dev.vez.ports.api.PublishInput;
 import dev.vez.ports.api.PublishedMessage;
@@ -123,11 +122,12 @@ final class CheckedPublishes {
           case REPLACED ->
               isStored
                   && ruleOf(options) == OnConflict.REPLACE
-                  && logged.holders().stream().anyMatch(it -> it.kind() == logged.kind());
+                  && logged.holders().stream().anyMatch(logged::mayResolve);
           case SKIPPED ->
               !logged.isStored()
                   && ruleOf(options) == OnConflict.SKIP
-                  && logged.holders().contains(new KeyClaim(answer.id(), logged.kind()));
+                  && logged.holders().stream()
+                      .anyMatch(it -> it.message().equals(answer.id()) && logged.mayResolve(it));
           case DUPLICATE -> false;
         };
   }
@@ -138,7 +138,7 @@ final class CheckedPublishes {
         && !logged.isStored()
         && logged.holders().contains(conflict.claim())
         && conflict.rejected() == logged.kind()
-        && (ruleOf(options) == OnConflict.FAIL || conflict.claim().kind() != logged.kind());
+        && (ruleOf(options) == OnConflict.FAIL || !logged.mayResolve(conflict.claim()));
   }
 
   private static @Nullable OnConflict ruleOf(PublishOptions options) {

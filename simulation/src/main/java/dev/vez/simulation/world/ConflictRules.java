@@ -63,14 +63,14 @@ final class ConflictRules {
       return new Holders(
           claims.stream()
               .filter(it -> it.kind() == Kind.BATCH || it.kind() == Kind.CANCELLED_BATCH)
-              .map(it -> new KeyClaim(it.message(), Kind.CANCELLED_BATCH))
+              .map(it -> new KeyClaim(it.message(), Kind.CANCELLED_BATCH, it.batch()))
               .collect(Collectors.toSet()),
           true);
     }
 
     boolean allow(NewMessage message, OnConflict rule) {
       return message.publication().onConflict() == rule
-          && claims.stream().anyMatch(it -> it.kind() == kindOf(message));
+          && claims.stream().anyMatch(it -> ExpectedAnswers.mayYield(it, claimOf(message)));
     }
   }
 
@@ -261,12 +261,12 @@ final class ConflictRules {
     return !holdersAtStart(key).mayBeFree();
   }
 
-  /** For a redrive, an expired or cancelled message counts until it is removed. */
   private boolean mayBeTaken(QueueKey key) {
     return entry.mayRegain(key.uniqueKey()).size() > 1
         || schedulesOf(key).findAny().isPresent()
         || entry
             .allBefore()
+            .filter(it -> batches.isWaiting(it) || !ofJob(it).claims().isEmpty())
             .anyMatch(it -> key.equals(new QueueKey(it.queue(), it.traits().uniqueKey())));
   }
 
@@ -296,7 +296,7 @@ final class ConflictRules {
 
   private Holders ofSchedule(DelayedMessageRecord row) {
     return new Holders(
-        Set.of(new KeyClaim(row.message().id(), Kind.SCHEDULE)),
+        Set.of(new KeyClaim(row.message().id(), Kind.SCHEDULE, null)),
         stops.mayCancel(row.queue(), row.tenant()));
   }
 
@@ -334,21 +334,23 @@ final class ConflictRules {
   private Set<KeyClaim> claimsOfFollowUp(MessageId id, @Nullable BatchRef outer) {
     Set<KeyClaim> claims = new HashSet<>();
     if (!batches.wasCancelledFollowUp(id) && !batches.staysCancelled(outer)) {
-      claims.add(new KeyClaim(id, Kind.BATCH));
+      claims.add(new KeyClaim(id, Kind.BATCH, outer));
     }
     if (batches.isCancelledFollowUp(id) || batches.isCancelled(outer)) {
-      claims.add(new KeyClaim(id, Kind.CANCELLED_BATCH));
+      claims.add(new KeyClaim(id, Kind.CANCELLED_BATCH, outer));
     }
     return claims;
   }
 
   private static KeyClaim claimOf(Standing job) {
     return new KeyClaim(
-        job.message().id(), job.traits().counts() == null ? Kind.MESSAGE : Kind.BATCH);
+        job.message().id(),
+        job.traits().counts() == null ? Kind.MESSAGE : Kind.BATCH,
+        job.traits().batch());
   }
 
   private static KeyClaim claimOf(NewMessage message) {
-    return new KeyClaim(message.id(), kindOf(message));
+    return new KeyClaim(message.id(), kindOf(message), message.publication().batch());
   }
 
   private static Kind kindOf(NewMessage message) {

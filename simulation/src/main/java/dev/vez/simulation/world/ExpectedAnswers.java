@@ -35,6 +35,11 @@ public final class ExpectedAnswers {
     public Kind kind() {
       return own.kind();
     }
+
+    /** Whether the message may skip or replace a holder, if it asks to. */
+    public boolean mayResolve(KeyClaim holder) {
+      return mayYield(holder, own);
+    }
   }
 
   /** By payload. */
@@ -49,6 +54,12 @@ public final class ExpectedAnswers {
   final Map<LeaseId, Long> stops = new LinkedHashMap<>();
 
   ExpectedAnswers() {}
+
+  /** Whether a holder can be replaced by a rival, or cause the rival to be skipped. */
+  static boolean mayYield(KeyClaim holder, KeyClaim rival) {
+    return holder.kind() == rival.kind()
+        && (rival.batch() == null || rival.batch().equals(holder.batch()));
+  }
 
   /**
    * Returns what has happened to the message with this payload, or null if it is not in the log.

@@ -189,16 +189,19 @@ record RejectionDetails(
   private static String alternatives(KeyClaim.Kind holder, KeyClaim.Kind rejected) {
     String otherKind =
         ". Jobs, schedules and batches never replace or skip each other: use another key, or cancel the holder";
+    String ofMember = ". A member of a batch can only skip or replace a member of the same batch";
     return switch (holder) {
       case MESSAGE ->
           "an unfinished job"
               + (holder == rejected
                   ? ". Set on_conflict to skip or replace, or use another key. To name a kind of job, set its type instead"
+                      + ofMember
                   : otherKind);
       case BATCH ->
           "the follow-up of an unfinished batch"
               + (holder == rejected
                   ? ". Set on_conflict to skip, use another key, or cancel that batch and wait for its end with lookup"
+                      + ofMember
                   : otherKind);
       case SCHEDULE -> "a schedule" + otherKind;
       case CANCELLED_BATCH ->

@@ -7,6 +7,7 @@ import dev.vez.domain.message.MessageTraits;
 import dev.vez.domain.queue.state.GroupState;
 import dev.vez.domain.queue.state.Lease;
 import dev.vez.domain.queue.state.MessageQueue;
+import dev.vez.domain.record.IdempotencyKeyRecord;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -37,7 +38,9 @@ public final class KeyClaims {
     MessageId id = holder.record().message();
     Lease lease = queue.leaseOf(holder.record());
     if (lease != null) {
-      return lease.isLast() ? null : new KeyClaim(id, kindOfJob(lease.message));
+      return lease.isLast()
+          ? null
+          : new KeyClaim(id, kindOfJob(lease.message), lease.message.traits().batch());
     }
     WaitingMessage row = waiting.find(queue, holder);
     if (endingOf(row) != null) {
@@ -53,7 +56,8 @@ public final class KeyClaims {
                       || members.isCancelled(row.message().traits().batch())
                   ? KeyClaim.Kind.CANCELLED_BATCH
                   : KeyClaim.Kind.BATCH;
-        });
+        },
+        row.message().traits().batch());
   }
 
   private static KeyClaim.Kind kindOfJob(MessageMetadata message) {
@@ -80,17 +84,40 @@ public final class KeyClaims {
   }
 
   /**
-   * Frees a key for a redriven message, unless another message has the key. A kept outcome is
-   * removed.
+   * Frees a key for a redriven message, unless another message holds the key. A row that has lost
+   * its claim ends.
    *
    * @return whether the key is free now
    */
   boolean reclaim(MessageQueue queue, String uniqueKey) {
     UniqueKeys.Holder holder = uniqueKeys.find(queue, uniqueKey);
-    if (holder != null && holder.record().place().kind().hasEnded()) {
-      waiting.end(waiting.find(queue, holder), Ending.FORGOTTEN);
+    if (holder == null) {
       return true;
     }
-    return holder == null;
+    Lease lease = queue.leaseOf(holder.record());
+    if (lease != null) {
+      return lease.isLast();
+    }
+    WaitingMessage row = waiting.find(queue, holder);
+    Ending ending = endingOf(row);
+    // A redrive out of this queue may read the row from the store in the same entry.
+    if (ending == null || (row.place().kind().isVisible() && queue.sweeps.isRedriving())) {
+      return false;
+    }
+    uniqueKeys.remove(queue, row.message()); // So that no outcome is kept.
+    waiting.end(row, ending);
+    return true;
+  }
+
+  /**
+   * Whether a non-empty key does not lead to the message that an idempotency key stands for. A key
+   * without a record is correct for a message that has ended: a lookup finds nothing either way.
+   */
+  public boolean misses(MessageQueue queue, String uniqueKey, IdempotencyKeyRecord original) {
+    UniqueKeys.Holder holder = uniqueKeys.find(queue, uniqueKey);
+    return holder == null
+        ? original.published().index() == group.entry.index()
+            || group.reader.hasPayload(queue.id, original.published())
+        : !holder.record().message().equals(original.message());
   }
 }

@@ -27,6 +27,7 @@ import dev.vez.domain.queue.stats.MessageView;
 import dev.vez.domain.record.Sweep;
 import dev.vez.domain.record.SweepTask;
 import dev.vez.domain.statemachine.EntryContext;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Predicate;
@@ -50,6 +51,14 @@ public final class Sweeps {
   private static final int PER_ENTRY_MAX = 64;
 
   private static final long SECOND_MICROS = 1_000_000;
+
+  /**
+   * A redrive can remove the former holder of a key from its destination. A purge that followed in
+   * the same entry would still read that row from the store.
+   */
+  private static final Comparator<MessageQueue> PURGES_FIRST =
+      Comparator.comparing(
+          queue -> Objects.requireNonNull(queue.sweeps.next()).task() instanceof SweepTask.Redrive);
 
   private final GroupState group;
   private final WaitingMessages waiting;
@@ -141,7 +150,10 @@ public final class Sweeps {
    */
   public boolean step(EntryContext.Start start) {
     int moves = group.settings().movesPerEntryMax();
-    List<MessageQueue> due = deadlines.due(group.logTimeMicros(), Math.min(moves, PER_ENTRY_MAX));
+    List<MessageQueue> due =
+        deadlines.due(group.logTimeMicros(), Math.min(moves, PER_ENTRY_MAX)).stream()
+            .sorted(PURGES_FIRST)
+            .toList();
     for (MessageQueue queue : due) {
       Sweep sweep = Objects.requireNonNull(queue.sweeps.next());
       int max = moves / due.size();
