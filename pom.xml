@@ -147,6 +147,7 @@
     <jackson-2.version>2.21.4</jackson-2.version>
     <jakarta-validation.version>3.0.2</jakarta-validation.version>
     <hibernate-validator.version>8.0.3.Final</hibernate-validator.version>
+    <postgresql.version>42.7.13</postgresql.version>
     <tomlj.version>2.2.0</tomlj.version>
 
     <!-- Tools -->
@@ -384,6 +385,18 @@
         <groupId>com.cronutils</groupId>
         <artifactId>cron-utils</artifactId>
         <version>${cron-utils.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.postgresql</groupId>
+        <artifactId>postgresql</artifactId>
+        <version>${postgresql.version}</version>
+        <exclusions>
+          <!-- Annotations that are not needed at run time. -->
+          <exclusion>
+            <groupId>org.checkerframework</groupId>
+            <artifactId>checker-qual</artifactId>
+          </exclusion>
+        </exclusions>
       </dependency>
       <dependency>
         <groupId>org.tomlj</groupId>

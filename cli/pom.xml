@@ -71,6 +71,12 @@
       <groupId>org.slf4j</groupId>
       <artifactId>slf4j-api</artifactId>
     </dependency>
+    <!-- For the outbox relay. -->
+    <dependency>
+      <groupId>org.postgresql</groupId>
+      <artifactId>postgresql</artifactId>
+      <scope>runtime</scope>
+    </dependency>
     <!-- For backups in S3 buckets. -->
     <dependency>
       <groupId>software.amazon.awssdk</groupId>

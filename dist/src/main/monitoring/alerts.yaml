@@ -211,3 +211,33 @@ groups:
           summary: The {{ $labels.hook }} script of queue {{ $labels.queue }} is failing
           description: If an on_enqueue script fails, the message is rejected.
           runbook_url: docs/operations.md#vezscripterrors
+
+      - alert: VezOutboxDown
+        expr: count by (job) (last_over_time(vez_outbox_healthy[1d])) unless count by (job) (vez_outbox_healthy == 1)
+        for: 2m
+        labels:
+          severity: critical
+        annotations:
+          summary: No outbox relay is healthy
+          description: The relays are down, or cannot reach PostgreSQL or a cell. Committed jobs are waiting.
+          runbook_url: docs/operations.md#vezoutboxdown
+
+      - alert: VezOutboxDelayed
+        expr: max by (job) (vez_outbox_oldest_row_age_seconds) > 60
+        for: 2m
+        labels:
+          severity: warning
+        annotations:
+          summary: Rows are waiting in the outbox
+          description: The oldest row was inserted {{ $value | humanizeDuration }} ago.
+          runbook_url: docs/operations.md#vezoutboxdelayed
+
+      - alert: VezOutboxRejectedRows
+        expr: max by (job) (vez_outbox_rejected_rows) > 0
+        for: 1m
+        labels:
+          severity: warning
+        annotations:
+          summary: The outbox contains rejected rows
+          description: '{{ $value }} rows are not published until you repair them.'
+          runbook_url: docs/operations.md#vezoutboxrejectedrows

@@ -433,3 +433,50 @@ tests:
         exp_samples:
           - labels: '{alertname="VezScriptErrors"}'
             value: 1
+
+  - name: VezOutboxDown
+    interval: 1m
+    input_series:
+      - series: 'vez_outbox_healthy{job="relay", instance="a:5581"}'
+        values: '1x5 stale'
+      - series: 'vez_outbox_healthy{job="relay", instance="b:5581"}'
+        values: '0x15'
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS)
+        eval_time: 5m
+        exp_samples: []
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 12m
+        exp_samples:
+          - labels: '{alertname="VezOutboxDown"}'
+            value: 1
+
+  - name: VezOutboxDelayed
+    interval: 1m
+    input_series:
+      - series: 'vez_outbox_oldest_row_age_seconds{job="relay", instance="a:5581"}'
+        values: '0x5 60+60x10'
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS)
+        eval_time: 5m
+        exp_samples: []
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 12m
+        exp_samples:
+          - labels: '{alertname="VezOutboxDelayed"}'
+            value: 1
+
+  - name: VezOutboxRejectedRows
+    interval: 1m
+    input_series:
+      - series: 'vez_outbox_rejected_rows{job="relay", instance="a:5581"}'
+        values: '0x5 2x10'
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS)
+        eval_time: 5m
+        exp_samples: []
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 12m
+        exp_samples:
+          - labels: '{alertname="VezOutboxRejectedRows"}'
+            value: 1

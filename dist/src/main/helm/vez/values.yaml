@@ -73,6 +73,28 @@ restore:
   # A PersistentVolumeClaim that is mounted at /backups. User 65532 must own the backups in it.
   claim: ""
 
+# Publishes the rows of an outbox in PostgreSQL: docs/outbox.md
+relay:
+  # Name of a Secret that you have created. Without it, no relay runs. Its keys:
+  #   postgres-url  postgres://USER:PASSWORD@HOST:PORT/DATABASE
+  #   api-key       an API key that may produce for the queues
+  # All keys are also files in /etc/vez-relay, for example for the URL's parameter sslrootcert.
+  secret: ""
+  replicas: 2
+  # This release by default. With cells, set the address of all cells, and run relays in one release only.
+  address: ""
+  # A Secret with the brokers' ca.crt, and with tls.crt and tls.key if they require client certificates.
+  # Without it, the relay trusts ca.crt of tls.existingSecret, or public CAs if address is set.
+  tlsSecret: ""
+  # More arguments of "vez relay".
+  extraArgs: []
+  resources:
+    requests:
+      cpu: 250m
+      memory: 512Mi
+    limits:
+      memory: 512Mi
+
 service:
   type: ClusterIP
   port: 5555

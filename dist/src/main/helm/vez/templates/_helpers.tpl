@@ -7,6 +7,12 @@ app.kubernetes.io/name: vez
 app.kubernetes.io/instance: {{ .Release.Name }}
 {{- end }}
 
+{{/* Another name, so that the brokers' services do not select the relays. */}}
+{{- define "vez.relaySelector" -}}
+app.kubernetes.io/name: vez-relay
+app.kubernetes.io/instance: {{ .Release.Name }}
+{{- end }}
+
 {{- define "vez.labels" -}}
 {{ include "vez.selector" . }}
 app.kubernetes.io/version: {{ .Chart.AppVersion | quote }}

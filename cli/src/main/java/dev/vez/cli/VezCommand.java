@@ -19,6 +19,7 @@ import dev.vez.cli.queue.QueueCommand;
 import dev.vez.cli.queue.RedriveCommand;
 import dev.vez.cli.queue.StopCommand;
 import dev.vez.cli.queue.TopCommand;
+import dev.vez.cli.relay.RelayCommand;
 import dev.vez.cli.script.ScriptCommand;
 import dev.vez.cli.settings.LimitCommand;
 import dev.vez.cli.settings.TargetCommand;
@@ -82,6 +83,7 @@ public final class VezCommand implements Runnable {
       List.of(
           DemoCommand.class,
           ServerCommand.class,
+          RelayCommand.class,
           QueueCommand.class,
           TenantCommand.class,
           LimitCommand.class,

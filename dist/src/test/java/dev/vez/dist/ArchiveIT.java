@@ -86,6 +86,7 @@ class ArchiveIT {
         .content()
         .contains("org.rocksdb:rocksdbjni")
         .contains("com.cronutils:cron-utils")
+        .contains("org.postgresql:postgresql")
         .doesNotContain("Unknown license");
     assertThat(home().resolve("sbom.cdx.json")).content().contains("pkg:maven/io.grpc/");
   }

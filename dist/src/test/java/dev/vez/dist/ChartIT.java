@@ -127,6 +127,38 @@ class ChartIT {
   }
 
   @Test
+  void shouldRunRelaysOutsideTheBrokersServices() {
+    TemplateCommand chart = template().set("secret", "keys").set("metrics.podMonitor", true);
+    assertThat(chart.call()).doesNotContain("kind: Deployment");
+    assertThat(chart.set("relay.secret", "shop").call())
+        .containsSubsequence(
+            "kind: Deployment",
+            "template:",
+            "app.kubernetes.io/name: vez-relay",
+            "- relay",
+            "http://test-vez.apps.svc:5555",
+            "key: postgres-url",
+            "key: api-key",
+            "path: /health")
+        .contains("kind: PodMonitor\nmetadata:\n  name: test-vez-relay");
+  }
+
+  @Test
+  void shouldConnectRelaysWithTls() {
+    TemplateCommand chart =
+        template()
+            .set("secret", "keys")
+            .set("relay.secret", "shop")
+            .set("tls.existingSecret", "certificate");
+    assertThat(chart.call())
+        .contains("https://test-vez.apps.svc:5555", "--tls-ca-cert=", "items: [{key: ca.crt");
+    assertThatThrownBy(() -> chart.set("tls.requireClientCertificates", true).call())
+        .hasMessageContaining("set relay.tlsSecret");
+    assertThat(chart.set("relay.tlsSecret", "client").call())
+        .contains("--tls-key=", "secretName: client");
+  }
+
+  @Test
   void shouldRequireSecret() {
     assertThatThrownBy(() -> template().call()).hasMessageContaining("Create a Secret");
   }

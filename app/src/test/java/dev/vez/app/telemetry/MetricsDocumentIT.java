@@ -138,7 +138,14 @@ final class MetricsDocumentIT {
   @ValueSource(strings = {"dashboard.json", "alerts.yaml"})
   void shouldQueryOnlyMetricsThatExist(String file) throws IOException {
     Set<String> exported =
-        page.lines().map(line -> line.split("[{ ]", 2)[0]).collect(Collectors.toSet());
+        page.lines()
+            .map(line -> line.split("[{ ]", 2)[0])
+            .collect(Collectors.toCollection(TreeSet::new));
+    // RelayIT checks that the relay exports the metrics of this table.
+    Pattern.compile("\\| `(vez_outbox_\\w+)` \\|")
+        .matcher(Files.readString(DOCUMENT.resolveSibling("outbox.md")))
+        .results()
+        .forEach(row -> exported.add(row.group(1)));
 
     assertThat(METRIC.matcher(Files.readString(MONITORING.resolve(file))).results())
         .extracting(MatchResult::group)

@@ -5,6 +5,7 @@ import dev.vez.client.BrokerAddress;
 import dev.vez.client.Cells;
 import dev.vez.client.ClientOptions;
 import dev.vez.client.TlsOptions;
+import dev.vez.client.VezClient;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -248,6 +249,19 @@ public final class BrokerOptions {
     }
     String token = apiKey(options);
     return token.isEmpty() ? client : client.withApiKey(token);
+  }
+
+  /**
+   * Creates a client that connects lazily, for a command that routes each tenant to its cell.
+   *
+   * @throws IllegalArgumentException if an option is invalid
+   */
+  public VezClient clientOfAllCells() {
+    if (cell != null) {
+      throw new IllegalArgumentException("This command always serves all cells; remove --cell");
+    }
+    cells().names().forEach(this::addresses);
+    return VezClient.of(cells(), client());
   }
 
   private static String apiKey(Map<String, String> options) {

@@ -1,0 +1,175 @@
+package dev.vez.cli.relay;
+
+import dev.vez.cli.relay.OutboxTable.RowError;
+import dev.vez.client.Cells;
+import dev.vez.client.VezException;
+import dev.vez.ports.telemetry.LogThrottle;
+import io.grpc.Channel;
+import io.grpc.Deadline;
+import io.grpc.StatusRuntimeException;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Relays the outbox rows of one cell, so that a cell's outage does not delay the others.
+ *
+ * <p>Each round is a transaction: take the cell's advisory lock, read rows, publish them, and
+ * delete them. After a crash, the next round publishes them again with the same idempotency keys.
+ * Relays keep nothing that another relay needs, so any of them can run the next round.
+ */
+final class CellRelay {
+
+  private static final Logger LOG = LoggerFactory.getLogger(CellRelay.class);
+
+  /** Shorter than the time after which PostgreSQL ends an idle transaction of the relay. */
+  private static final long TIMEOUT_SECONDS = 20;
+
+  private static final long RECONNECT_MILLIS = 500;
+
+  private final Database database;
+  private final String cell;
+  private final Channel channel;
+  private final RoundRobin turns;
+  private final Duration pollInterval;
+  private final CountDownLatch stop;
+  private final AtomicLong published = new AtomicLong();
+  private LogThrottle outageLog = new LogThrottle();
+  private final LogThrottle rowLog = new LogThrottle();
+  private volatile boolean isHealthy;
+
+  /**
+   * @param stop ends {@link #run} after the current round
+   */
+  CellRelay(
+      Database database,
+      Cells cells,
+      String cell,
+      Channel channel,
+      Duration pollInterval,
+      CountDownLatch stop) {
+    this.database = database;
+    this.cell = cell;
+    this.channel = channel;
+    this.turns = new RoundRobin(flow -> cells.cellOf(flow.queue(), flow.tenant()).equals(cell));
+    this.pollInterval = pollInterval;
+    this.stop = stop;
+  }
+
+  /** Whether the database and the broker were available in the last round. */
+  boolean isHealthy() {
+    return isHealthy;
+  }
+
+  /** The number of rows that were published and deleted. */
+  long published() {
+    return published.get();
+  }
+
+  /** Relays rows until it is stopped, and reconnects after each failure. */
+  void run() throws InterruptedException {
+    do {
+      try (BrokerStream stream = new BrokerStream(channel)) {
+        // A relay that cannot reach the broker must leave the lock to the others.
+        stream.awaitOpen(deadline());
+        try (OutboxTable table = new OutboxTable(database)) {
+          table.verify();
+          poll(table, stream);
+        }
+      } catch (SQLException failure) {
+        reportOutage(Database.describe(failure));
+      } catch (StatusRuntimeException failure) {
+        VezException cause = VezException.of(failure);
+        reportOutage(
+            "Broker %s: %s: %s".formatted(channel.authority(), cause.code(), cause.getMessage()));
+      }
+    } while (!stop.await(RECONNECT_MILLIS, TimeUnit.MILLISECONDS));
+  }
+
+  private void poll(OutboxTable table, BrokerStream stream)
+      throws SQLException, InterruptedException {
+    long pauseNanos = 0;
+    while (!stop.await(pauseNanos, TimeUnit.NANOSECONDS)) {
+      long start = System.nanoTime();
+      boolean wasBusy = visitAllFlows(table, stream);
+      // Finding nothing is expensive if many flows are held back, or vacuum is behind.
+      pauseNanos = wasBusy ? 0 : Math.max(pollInterval.toNanos(), System.nanoTime() - start);
+    }
+  }
+
+  /** Gives each flow a turn, unless another relay takes over. Returns whether any row was due. */
+  private boolean visitAllFlows(OutboxTable table, BrokerStream stream)
+      throws SQLException, InterruptedException {
+    boolean wasBusy = false;
+    boolean hasLock;
+    do {
+      stream.checkOpen();
+      Deadline deadline = deadline();
+      hasLock = table.begin(cell);
+      List<Row> rows = hasLock ? turns.take(table, stream.bytesMax()) : List.of();
+      if (rows.isEmpty()) {
+        table.commit();
+      } else {
+        wasBusy = true;
+        relay(rows, table, stream, deadline);
+      }
+      reportHealthy();
+    } while (hasLock && !turns.hasWrapped() && stop.getCount() > 0);
+    return wasBusy;
+  }
+
+  private void relay(List<Row> rows, OutboxTable table, BrokerStream stream, Deadline deadline)
+      throws SQLException, InterruptedException {
+    Round round = new Round();
+    Deadline slow = Deadline.after(1, TimeUnit.SECONDS);
+    boolean wasFast = false;
+    try {
+      round.publish(rows, stream, deadline);
+      wasFast = !slow.isExpired();
+    } finally {
+      turns.adapt(wasFast);
+      commit(table, round);
+    }
+  }
+
+  private void commit(OutboxTable table, Round round) throws SQLException {
+    table.settle(round.published(), round.errors());
+    table.commit();
+    published.addAndGet(round.published().size());
+    if (!round.errors().isEmpty()) {
+      RowError error = round.errors().getFirst();
+      rowLog.log(
+          System.nanoTime(),
+          _ ->
+              LOG.warn(
+                  "Row {} {}: {}. See the column vez_outbox.error for others (logged at most once per minute)",
+                  error.id(),
+                  error.retryMillis() == null ? "was rejected" : "will be retried",
+                  error.text()));
+    }
+  }
+
+  private void reportHealthy() {
+    if (!isHealthy) {
+      isHealthy = true;
+      outageLog = new LogThrottle();
+      LOG.info("Relaying vez_outbox to {}", channel.authority());
+    }
+  }
+
+  private void reportOutage(String cause) {
+    outageLog.log(
+        System.nanoTime(),
+        _ -> LOG.warn("Rows stay in the outbox while the relay reconnects. {}", cause));
+    isHealthy = false;
+  }
+
+  private static Deadline deadline() {
+    return Deadline.after(TIMEOUT_SECONDS, TimeUnit.SECONDS);
+  }
+}

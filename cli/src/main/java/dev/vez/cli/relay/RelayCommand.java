@@ -1,0 +1,168 @@
+package dev.vez.cli.relay;
+
+import dev.vez.app.config.HostAndPort;
+import dev.vez.app.config.LogFormat;
+import dev.vez.app.logging.Logs;
+import dev.vez.cli.support.BaseCommand;
+import dev.vez.cli.support.BrokerOptions;
+import dev.vez.cli.support.CommandFailure;
+import dev.vez.cli.support.DurationConverter;
+import dev.vez.client.VezClient;
+import io.grpc.Channel;
+import java.io.IOException;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorCompletionService;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.event.Level;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** {@code vez relay}. */
+@Command(
+    name = "relay",
+    description = "Publishes the rows of a PostgreSQL outbox until Ctrl-C or SIGTERM.",
+    footer = {
+      "",
+      "Several relays may run at once. See docs/outbox.md.",
+      "",
+      "Examples:",
+      "  vez relay --print-schema | psql shop",
+      "  vez relay --postgres postgres://relay@localhost/shop"
+    })
+public final class RelayCommand extends BaseCommand {
+
+  /** Read by {@link BrokerOptions#of}. */
+  @Mixin @Nullable BrokerOptions broker;
+
+  @Option(
+      names = "--postgres",
+      paramLabel = "URL",
+      description =
+          "The database, as postgres://USER@HOST:PORT/DATABASE or a JDBC URL (default:"
+              + " VEZ_POSTGRES_URL). PGPASSWORD supplies a missing password.")
+  private @Nullable String url;
+
+  @Option(names = "--print-schema", description = "Print the SQL that creates the table, and exit.")
+  private boolean printSchema;
+
+  @Option(
+      names = "--http",
+      paramLabel = "HOST:PORT",
+      description = "Serve /health and /metrics at this address, without authentication.")
+  private @Nullable String http;
+
+  @Option(
+      names = "--poll-interval",
+      paramLabel = "DURATION",
+      converter = DurationConverter.class,
+      description = "Pause after finding no rows, from 1ms to 10s (default: 10ms).")
+  private Duration pollInterval = Duration.ofMillis(10);
+
+  @Option(
+      names = "--log-format",
+      paramLabel = "FORMAT",
+      description = "text or json (default: text).")
+  private LogFormat logFormat = LogFormat.TEXT;
+
+  private final CountDownLatch stop = new CountDownLatch(1);
+
+  @Override
+  public Integer call() throws IOException, InterruptedException, ExecutionException {
+    if (printSchema) {
+      out().print(OutboxTable.schema());
+      return 0;
+    }
+    if (pollInterval.isZero() || pollInterval.compareTo(Duration.ofSeconds(10)) > 0) {
+      throw usageError("--poll-interval must be from 1ms to 10s");
+    }
+    HostAndPort address =
+        http == null
+            ? null
+            : HostAndPort.parse(http).orElseThrow(() -> usageError("--http must be HOST:PORT"));
+    Database database;
+    VezClient client;
+    try {
+      database = database();
+      client = BrokerOptions.of(spec()).clientOfAllCells();
+    } catch (IllegalArgumentException invalid) {
+      throw usageError(String.valueOf(invalid.getMessage()));
+    }
+    try (client) {
+      verify(database);
+      Logs.start(Level.INFO, logFormat);
+      relay(database, client, address);
+    }
+    return 0;
+  }
+
+  private Database database() {
+    String given = url == null ? environment().get("VEZ_POSTGRES_URL") : url;
+    if (given == null) {
+      throw usageError("Name the database with --postgres URL or VEZ_POSTGRES_URL");
+    }
+    return new Database(given, environment().get("PGPASSWORD"));
+  }
+
+  /** Fails if the configuration is wrong, but not if the database is down. */
+  private static void verify(Database database) {
+    try (OutboxTable table = new OutboxTable(database)) {
+      table.verify();
+    } catch (SQLException failure) {
+      if (Database.isMisconfigured(failure)) {
+        throw new CommandFailure(Database.describe(failure), failure);
+      }
+    }
+  }
+
+  private void relay(Database database, VezClient client, @Nullable HostAndPort address)
+      throws InterruptedException, ExecutionException {
+    List<VezClient> connections = new ArrayList<>();
+    List<CellRelay> relays = new ArrayList<>();
+    for (String cell : client.cells().names()) {
+      connections.add(client.forCell(cell));
+      Channel channel = connections.getLast().unwrap(Channel.class);
+      relays.add(new CellRelay(database, client.cells(), cell, channel, pollInterval, stop));
+    }
+    try (StatusServer _ = address == null ? null : new StatusServer(address, database, relays)) {
+      runAll(relays);
+    } finally {
+      connections.forEach(VezClient::close);
+    }
+  }
+
+  /**
+   * Runs until a signal or an unexpected error. Rounds finish first, so that no row is in doubt.
+   */
+  private void runAll(List<CellRelay> relays) throws InterruptedException, ExecutionException {
+    ExecutorService threads =
+        Executors.newThreadPerTaskExecutor(Thread.ofPlatform().name("relay-", 1).factory());
+    Runnable finish =
+        () -> {
+          stop.countDown();
+          threads.close();
+        };
+    Runtime.getRuntime().addShutdownHook(new Thread(finish, "stop"));
+    var ended = new ExecutorCompletionService<CellRelay>(threads);
+    try {
+      for (CellRelay relay : relays) {
+        var _ =
+            ended.submit(
+                () -> {
+                  relay.run();
+                  return relay;
+                });
+      }
+      ended.take().get();
+    } finally {
+      finish.run();
+    }
+  }
+}

@@ -1,0 +1,309 @@
+package dev.vez.systemtests.outbox;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.vez.app.server.TestConfig;
+import dev.vez.app.server.VezServer;
+import dev.vez.cli.Invocation;
+import dev.vez.cli.demo.LoopbackPorts;
+import dev.vez.client.BrokerAddress;
+import dev.vez.client.Job;
+import dev.vez.client.JobStatus;
+import dev.vez.client.Limits;
+import dev.vez.client.Message;
+import dev.vez.client.Published;
+import dev.vez.client.Settings;
+import dev.vez.ports.runtime.Conditions;
+import dev.vez.protos.vez.v1.NewMessage;
+import dev.vez.systemtests.harness.TestClient;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.regex.Pattern;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Tests the rules of docs/outbox.md. The tests share a database, a broker and a relay. */
+@Tag("long")
+@Timeout(180)
+@SuppressWarnings("NullAway.Init") // before all tests
+final class RelayIT {
+
+  private static final String REJECTED = "error IS NOT NULL AND retry_at IS NULL";
+
+  @TempDir private static Path folder;
+  @AutoClose private static Postgres postgres;
+  @AutoClose private static VezServer broker;
+  @AutoClose private static TestClient client;
+  @AutoClose private static RelayProcess relay;
+
+  @BeforeAll
+  static void start() throws IOException, InterruptedException {
+    postgres = new Postgres(folder);
+    postgres.createOutbox();
+    broker = VezServer.start(TestConfig.with(folder.resolve("broker")));
+    client = TestClient.of(new BrokerAddress("127.0.0.1", broker.port()));
+    startRelay();
+  }
+
+  private static void startRelay() throws IOException {
+    relay = new RelayProcess(postgres, "127.0.0.1:" + broker.port());
+    relay.awaitHealth(200);
+  }
+
+  @BeforeEach
+  void emptyTable() {
+    postgres.sql("TRUNCATE vez_outbox");
+  }
+
+  @Test
+  void shouldKeepOptionsAndCountDelaysFromTheInsert() {
+    client.vez().declareQueue("options");
+    postgres.sql("BEGIN");
+    postgres.insert(Message.of("options", "later").delay(Duration.ofHours(3)).uniqueKey("later"));
+    postgres.insert(Message.of("options", "daily").every(Duration.ofDays(1)).uniqueKey("daily"));
+    postgres.insert(
+        Message.of("options", "due")
+            .delay(Duration.ofHours(1))
+            .type("mail")
+            .header("a", "b")
+            .keep(Duration.ofHours(1)));
+    postgres.insert(Message.of("options", "first").idempotencyKey("request"));
+    postgres.insert(Message.of("options", "again").idempotencyKey("request"));
+    postgres.insert(Message.of("options", "last"));
+    postgres.sql("UPDATE vez_outbox SET created_at = created_at - interval '1 hour'; COMMIT");
+
+    List<Job> jobs = take("options", 3);
+    assertThat(jobs).extracting(Job::text).containsExactly("due", "first", "last");
+    assertThat(jobs.getFirst().type()).isEqualTo("mail");
+    assertThat(jobs.getFirst().headers()).containsEntry("a", "b");
+    assertThat(lookup("later").dueIn()).isBetween(Duration.ofMinutes(110), Duration.ofHours(2));
+    assertThat(lookup("daily").every()).hasDays(1);
+  }
+
+  @Test
+  void shouldKeepRejectedRowsUntilTheyAreRepaired() throws IOException {
+    client
+        .vez()
+        .declareQueue(
+            "bad",
+            Settings.of()
+                .onEnqueue("function on_enqueue(msg) assert(msg.type ~= 'poison') return {} end"));
+    NewMessage.Builder headers = NewMessage.newBuilder();
+    IntStream.range(0, 20_000).forEach(i -> headers.putHeaders("" + i, ""));
+    List<String> damages =
+        List.of(
+            "queue = ''",
+            "queue = repeat('q', 5000)",
+            "tenant = repeat('t', 200)",
+            "type = 'poison'",
+            "idempotency_key = ''",
+            "payload = repeat('x', 5000000)::bytea",
+            "options = '\\xff'",
+            "options = '\\xa306a406'", // a protobuf group, which the broker cannot parse
+            options(headers),
+            options(NewMessage.newBuilder().setUniqueKey("batch").setBatchTimeoutMs(1)),
+            options(NewMessage.newBuilder().setUniqueKey("held")));
+    postgres.sql("BEGIN");
+    postgres.insert(Message.of("bad", "before").uniqueKey("held"));
+    for (String damage : damages) {
+      postgres.insert(Message.of("bad", "repaired"));
+      postgres.sql("UPDATE vez_outbox SET " + damage + " WHERE id = lastval()");
+    }
+    postgres.insert(Message.of("bad", "after"));
+    postgres.sql("COMMIT");
+
+    postgres.awaitRows(damages.size(), REJECTED);
+    assertThat(take("bad", 2)).extracting(Job::text).containsExactly("before", "after");
+    postgres.awaitRows(damages.size(), "true");
+    assertThat(relay.metrics())
+        .containsEntry("vez_outbox_rejected_rows", (double) damages.size())
+        .containsEntry("vez_outbox_oldest_row_age_seconds", 0.0);
+
+    postgres.sql("UPDATE vez_outbox SET error = NULL WHERE error LIKE 'UNIQUE_KEY_CONFLICT:%'");
+    assertThat(take("bad", 1)).extracting(Job::text).containsExactly("repaired");
+  }
+
+  @Test
+  void shouldHoldBackOnlyTheTenantWhoseBacklogIsFull() {
+    client.vez().declareQueue("full", Settings.of().perTenant(Limits.of().backlog(3)));
+    fill("full", "'acme'", 7);
+    postgres.awaitRows(1, "error LIKE 'TENANT_BACKLOG_FULL:%' AND retry_at IS NOT NULL");
+    fill("full", "'other'", 1);
+    postgres.awaitRows(0, "tenant = 'other'");
+
+    assertThat(take("full", 8))
+        .filteredOn(job -> job.tenant().equals("acme"))
+        .extracting(Job::text)
+        .containsExactly("1", "2", "3", "4", "5", "6", "7");
+  }
+
+  @Test
+  void shouldWaitForAMissingQueueAndExportTheDocumentedMetrics() throws IOException {
+    client.vez().declareQueue("present");
+    fill("missing", "n::text", 2_500);
+    postgres.awaitRows(2_500, "error LIKE 'QUEUE_NOT_FOUND:%' AND retry_at IS NOT NULL");
+    fill("present", "''", 1);
+    postgres.awaitRows(0, "queue = 'present'");
+
+    postgres.sql("UPDATE vez_outbox SET created_at = now() - interval '1 hour'");
+    Map<String, Double> metrics = relay.metrics();
+    assertThat(metrics.get("vez_outbox_oldest_row_age_seconds")).isBetween(3_600.0, 3_800.0);
+    assertThat(metrics.get("vez_outbox_published_total")).isPositive();
+    assertThat(
+            Pattern.compile("\\| `(vez_outbox_\\w+)` \\|")
+                .matcher(Files.readString(Path.of("../docs/outbox.md")))
+                .results()
+                .map(row -> row.group(1)))
+        .containsExactlyInAnyOrderElementsOf(metrics.keySet());
+
+    client.vez().declareQueue("missing");
+    postgres.sql("UPDATE vez_outbox SET retry_at = now()");
+    postgres.awaitRows(0, "true");
+  }
+
+  @Test
+  void shouldNotLetABacklogDelayAnotherTenant() {
+    client.vez().declareQueue("fair");
+    fill("fair", "CASE n WHEN 5000 THEN 'quiet' ELSE 'noisy' END", 5_000);
+
+    // Message IDs ascend in the order of publishing.
+    assertThat(
+            take("fair", 5_000).stream()
+                .sorted(Comparator.comparing(Job::id))
+                .limit(1_000)
+                .map(Job::tenant))
+        .contains("quiet");
+  }
+
+  @Test
+  void shouldDivideLargeRowsAmongRequests() {
+    client.vez().declareQueue("large");
+    postgres.sql(
+        """
+        INSERT INTO vez_outbox (queue, tenant, type, payload)
+        SELECT 'large', n % 3, n, repeat('x', (10 - n) * 400000)::bytea FROM generate_series(1, 9) n
+        """);
+
+    assertThat(take("large", 9).stream().sorted(Comparator.comparing(Job::tenant)).map(Job::type))
+        .containsExactly("3", "6", "9", "1", "4", "7", "2", "5", "8");
+  }
+
+  @Test
+  void shouldHoldBackOnlyTheTenantWhoseRowIsLocked() throws SQLException {
+    fill("locked", "'acme'", 3);
+    postgres.awaitRows(1, "retry_at IS NOT NULL");
+    try (Connection operator = postgres.connect()) {
+      Postgres.sql(operator, "BEGIN; DELETE FROM vez_outbox WHERE payload = '2'");
+      client.vez().declareQueue("locked");
+      postgres.sql("UPDATE vez_outbox SET retry_at = now() WHERE payload = '1'");
+      postgres.awaitRows(0, "payload = '1'");
+      fill("locked", "'other'", 1);
+      postgres.awaitRows(0, "tenant = 'other'");
+      assertThat(postgres.sql("SELECT id FROM vez_outbox")).hasSize(2);
+    }
+    postgres.awaitRows(0, "true");
+  }
+
+  @Test
+  void shouldServeOneCellWhileAnotherIsDown() throws IOException {
+    relay.close();
+    client.vez().declareQueue("cells");
+    String other = "127.0.0.1:" + LoopbackPorts.free();
+    String address = "a=127.0.0.1:%d;b=%s;pin:0=a;pin:1=b".formatted(broker.port(), other);
+    try (RelayProcess ofCells = new RelayProcess(postgres, address)) {
+      fill("cells", "n % 2", 4);
+      assertThat(take("cells", 2)).extracting(Job::text).containsExactly("2", "4");
+      ofCells.awaitHealth(503);
+
+      try (VezServer _ = VezServer.start(TestConfig.in(folder.resolve("b"), other));
+          TestClient b = TestClient.of(BrokerAddress.parseAll(other).getFirst())) {
+        b.vez().declareQueue("cells");
+        postgres.awaitRows(0, "true");
+        assertThat(b.queueStats("cells").toCompletableFuture().join().getDepth()).isEqualTo(2);
+        ofCells.awaitHealth(200);
+      }
+    } finally {
+      startRelay();
+    }
+  }
+
+  @Test
+  void shouldFinishTheRoundAfterSigterm() throws IOException {
+    client.vez().declareQueue("stop");
+    postgres.sql(
+        """
+        CREATE FUNCTION slow() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN PERFORM pg_sleep(1); RETURN OLD; END';
+        CREATE TRIGGER slow BEFORE DELETE ON vez_outbox FOR EACH ROW WHEN (OLD.queue = 'stop') EXECUTE FUNCTION slow()
+        """);
+    fill("stop", "''", 1);
+    take("stop", 1);
+    try {
+      relay.terminate().join();
+      assertThat(postgres.sql("SELECT id FROM vez_outbox")).isEmpty();
+    } finally {
+      startRelay();
+    }
+  }
+
+  @Test
+  void shouldExplainAWrongConfiguration() {
+    postgres.sql(
+        "CREATE USER reader PASSWORD 'secret'; GRANT SELECT, UPDATE ON vez_outbox TO reader");
+
+    assertThat(errorOf(postgres.url("reader"))).contains("needs SELECT, UPDATE and DELETE");
+    assertThat(errorOf(postgres.url("postgres"))).contains("password authentication failed");
+    assertThat(errorOf(postgres.jdbcUrl() + "&currentSchema=other")).contains("--print-schema");
+    assertThat(errorOf("postgres://me:secret/@host/shop"))
+        .contains("Invalid PostgreSQL URL")
+        .doesNotContain("secret");
+  }
+
+  private static String errorOf(String url) {
+    Invocation run =
+        Invocation.in(Map.of("VEZ_POSTGRES_URL", url, "PGPASSWORD", "secret"), "relay");
+    assertThat(run.code()).isPositive();
+    return run.err();
+  }
+
+  private static String options(NewMessage.Builder message) {
+    return "options = '\\x" + HexFormat.of().formatHex(message.build().toByteArray()) + "'";
+  }
+
+  /** Inserts the payloads n = 1 to {@code rows}. The tenant is an SQL expression. */
+  private static void fill(String queue, String tenant, int rows) {
+    postgres.sql(
+        "INSERT INTO vez_outbox (queue, tenant, payload) SELECT ?, "
+            + tenant
+            + ", n::text::bytea FROM generate_series(1, ?) n",
+        queue,
+        rows);
+  }
+
+  private static JobStatus lookup(String key) {
+    return client.vez().lookup(new Published("", Published.Status.CREATED, "options", "", key));
+  }
+
+  private static List<Job> take(String queue, int count) {
+    List<Job> jobs = Collections.synchronizedList(new ArrayList<>());
+    try (var _ = client.vez().consume(queue, 1, jobs::add)) {
+      Conditions.await(count + " jobs", () -> jobs.size() >= count);
+    }
+    return jobs;
+  }
+}
