@@ -89,8 +89,8 @@ public final class BrokerUnderTest implements AutoCloseable {
     return TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNanos);
   }
 
-  /** Starts the broker without waiting for it. */
-  void launch() throws IOException {
+  /** Returns the start of a command that runs {@code vez} with the JVM options of this broker. */
+  public List<String> vezCommand() {
     List<String> command = new ArrayList<>();
     command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
     command.add("--enable-native-access=ALL-UNNAMED");
@@ -100,6 +100,12 @@ public final class BrokerUnderTest implements AutoCloseable {
     command.add("-cp");
     command.add(System.getProperty("java.class.path"));
     command.add("dev.vez.cli.Vez");
+    return command;
+  }
+
+  /** Starts the broker without waiting for it. */
+  void launch() throws IOException {
+    List<String> command = vezCommand();
     command.add("server");
     command.add("--config");
     command.add(folder.resolve("vez.toml").toString());

@@ -3,7 +3,9 @@ package dev.vez.benchmarks.compared;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
@@ -48,6 +50,38 @@ public final class OtherBroker implements AutoCloseable {
                 ""));
     broker.awaitPort(port);
     return broker;
+  }
+
+  /**
+   * Starts PostgreSQL with its default settings, and runs a script. The user is {@code postgres}.
+   */
+  public static OtherBroker postgres(Path folder, int port, String script)
+      throws IOException, InterruptedException {
+    List<String> command = new ArrayList<>();
+    if ("root".equals(System.getProperty("user.name"))) { // PostgreSQL refuses to run as root.
+      Files.setOwner(
+          folder,
+          folder.getFileSystem().getUserPrincipalLookupService().lookupPrincipalByName("postgres"));
+      folder.resolve("..").toFile().setExecutable(true, /* ownerOnly= */ false);
+      command.addAll(List.of("setpriv", "--reuid=postgres", "--regid=postgres", "--clear-groups"));
+    }
+    command.addAll(
+        List.of(
+            "sh",
+            "-ec",
+            """
+   PATH=$(pg_config --bindir):$PATH
+   initdb --auth=trust --username=postgres --no-sync
+   echo "$SCRIPT" | postgres --single -j postgres
+   exec postgres -h 127.0.0.1 -k ''
+   """));
+    OtherBroker server =
+        new OtherBroker(
+            folder,
+            Map.of("PGDATA", "data", "PGPORT", String.valueOf(port), "SCRIPT", script),
+            command);
+    server.awaitPort(port);
+    return server;
   }
 
   /** Waits until a port accepts connections. */

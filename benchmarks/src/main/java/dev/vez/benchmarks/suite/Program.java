@@ -64,6 +64,11 @@ final class Program implements AutoCloseable {
     return line;
   }
 
+  /** Returns the remaining output, once the program has ended. */
+  String readAll() throws IOException {
+    return process.inputReader(StandardCharsets.UTF_8).readAllAsString();
+  }
+
   /** Waits until the program ends. Returns whether it has succeeded. */
   boolean succeeds() throws InterruptedException {
     return process.waitFor() == 0;

@@ -34,6 +34,20 @@ record Requirement(String description, List<String> check) {
   static final Requirement CELERY =
       of("python3, and: pip install celery redis", "python3", "-c", "import celery, redis");
 
+  static final Requirement GRAPHILE =
+      of(
+          "node, and: npm install --prefix benchmarks/programs",
+          "node",
+          "--eval",
+          "require('graphile-worker'); require('pg')");
+
+  static final Requirement POSTGRES =
+      of(
+          "postgresql (Debian or conda-forge)",
+          "sh",
+          "-c",
+          "test -x \"$(pg_config --bindir)/initdb\"");
+
   static final Requirement GO = of("Go 1.22 or later", "go", "version");
 
   static final Requirement REDIS =

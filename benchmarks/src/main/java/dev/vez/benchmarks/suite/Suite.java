@@ -91,7 +91,8 @@ public final class Suite extends BaseCommand {
           new Fleet(),
           new Distance(),
           new Comparison(),
-          new Peers());
+          new Peers(),
+          new Outbox());
 
   @Option(
       names = "--only",
