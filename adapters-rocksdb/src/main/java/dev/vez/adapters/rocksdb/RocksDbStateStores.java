@@ -18,6 +18,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentSkipListMap;
@@ -92,6 +93,11 @@ public final class RocksDbStateStores implements StateStoreFactory {
     } catch (IOException e) {
       throw new StoreException("The stores in " + dataFolder + " cannot be listed", e);
     }
+  }
+
+  /** Returns the numbers of the groups that have a store, in ascending order. */
+  public List<Integer> groups() {
+    return StoreMaintenance.groupsIn(dataFolder).stream().filter(this::exists).toList();
   }
 
   @Override

@@ -13,6 +13,7 @@ import dev.vez.adapters.rocksdb.salvage.StoreSalvage;
 import dev.vez.ports.storage.AppliedPosition;
 import dev.vez.ports.storage.DamagedStoreException;
 import dev.vez.ports.storage.StoreException;
+import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -50,7 +51,7 @@ public final class StoreMaintenance implements AutoCloseable {
     return groupsIn(dataFolder.resolve(RocksDbStateStores.SET_ASIDE));
   }
 
-  private static List<Integer> groupsIn(Path folder) {
+  static List<Integer> groupsIn(Path folder) {
     String prefix = RocksDbStateStores.GROUP_FOLDER_PREFIX;
     try (var entries = Files.list(folder)) {
       return entries
@@ -94,29 +95,29 @@ public final class StoreMaintenance implements AutoCloseable {
    * Copies everything readable of a store into a new data folder.
    *
    * @param newDataFolder parent of the new group folders
+   * @param newGroup number of the group in the new data folder
    * @param losses receives a line for each lost file and message, and for lost log entries
    * @throws DamagedStoreException if too much is damaged
    */
-  public void salvage(int group, Path newDataFolder, Consumer<String> losses) {
+  public void salvage(int group, Path newDataFolder, int newGroup, Consumer<String> losses) {
     Path to = newDataFolder.toAbsolutePath();
     Path work = to.resolve("working-copy");
-    try {
+    try (Closeable _ = () -> StoreFolders.deleteAll(work)) {
       Files.createDirectories(to);
       StoreFolders.deleteAll(work);
       List<String> files = SalvageSource.prepare(store(group), work, options, memory);
       files.forEach(file -> losses.accept("Lost file " + file));
-      GroupFolder folder = RocksDbStateStores.folder(to, group);
+      GroupFolder folder = RocksDbStateStores.folder(to, newGroup);
       Path path = folder.begin();
       AppliedPosition position;
       try (var source = Database.openDamaged(work, options, memory);
           var target = Database.create(path, options, memory)) {
-        position = new StoreSalvage(source, target, !files.isEmpty(), losses).run();
+        position = new StoreSalvage(source, target, !files.isEmpty(), losses).run(newGroup);
       }
       // The new store is one entry ahead of what was readable.
       reportLostEntries(store(group), position.index() - 1, losses);
       IndexFile.createAll(path, position.index());
       folder.complete();
-      StoreFolders.deleteAll(work);
     } catch (IOException e) {
       throw new StoreException("The store of group " + group + " could not be salvaged", e);
     }

@@ -171,7 +171,7 @@ class DamagedRowTest {
 
     // then
     try (var maintenance = new StoreMaintenance(folder, TestStores.LIBRARY_FOLDER)) {
-      assertThatThrownBy(() -> maintenance.salvage(GROUP, folder.resolve("new"), _ -> {}))
+      assertThatThrownBy(() -> maintenance.salvage(GROUP, folder.resolve("new"), GROUP, _ -> {}))
           .isInstanceOf(DamagedStoreException.class)
           .hasMessageContaining("TENANT_SETTINGS");
     }

@@ -20,8 +20,8 @@ final class ClockOffsetFile implements ClockOffsetStore {
 
   private final Path file;
 
-  ClockOffsetFile(Path dataFolder) {
-    file = dataFolder.resolve(NAME);
+  ClockOffsetFile(Path file) {
+    this.file = file;
   }
 
   @Override

@@ -1,5 +1,6 @@
 package dev.vez.app.server;
 
+import dev.vez.adapters.rocksdb.RocksDbStateStores;
 import dev.vez.adapters.rocksdb.database.Durability;
 import dev.vez.adapters.rocksdb.database.RocksDbOptions;
 import dev.vez.adapters.rocksdb.folder.StoreFolders;
@@ -7,7 +8,6 @@ import dev.vez.app.config.ClusterKeys;
 import dev.vez.app.config.Config;
 import dev.vez.app.config.ConsensusLibrary;
 import dev.vez.app.config.HostAndPort;
-import dev.vez.domain.id.GroupId;
 import dev.vez.domain.record.MemberRecord;
 import dev.vez.domain.statemachine.MachineVersion;
 import dev.vez.engine.cluster.membership.JoinClient;
@@ -17,7 +17,6 @@ import dev.vez.ports.result.Done;
 import dev.vez.ports.result.Rejection;
 import dev.vez.ports.result.Result;
 import dev.vez.ports.storage.StateStore;
-import dev.vez.ports.storage.StateStoreFactory;
 import dev.vez.ports.storage.StoreException;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -239,7 +238,7 @@ final class ClusterBootstrap {
             founder,
             consensus);
     if (wasStandalone) {
-      createLog(identity.clusterId());
+      createLogs(identity.clusterId());
     }
     // Written before the first join request, so that the members recognize this node in retries.
     file.write(identity);
@@ -252,13 +251,21 @@ final class ClusterBootstrap {
     return identity;
   }
 
-  /** Creates a Raft log that continues after the store of a standalone node. */
-  private void createLog(String clusterId) {
-    try (StateStoreFactory stores = folder.openStores(RocksDbOptions.withDefaults(Durability.WAL));
-        StateStore store = stores.open(GroupId.DEFAULT.number())) {
-      if (store.applied().index() > 0) {
-        ConsensusLibraries.createLog(
-            config, clusterId, folder.createPrivate(folder.newConsensus()), store::checkpoint);
+  /** Creates Raft logs that continue after the stores of a standalone node. */
+  private void createLogs(String clusterId) {
+    try (RocksDbStateStores stores =
+        folder.openStores(RocksDbOptions.withDefaults(Durability.WAL))) {
+      for (int group : stores.groups()) {
+        try (StateStore store = stores.open(group)) {
+          if (store.applied().index() > 0) {
+            ConsensusLibraries.createLog(
+                config,
+                clusterId,
+                folder.createPrivate(folder.newConsensus()),
+                group,
+                store::checkpoint);
+          }
+        }
       }
     } catch (IOException | StoreException e) {
       throw new StartFailure(

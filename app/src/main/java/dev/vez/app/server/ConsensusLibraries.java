@@ -7,7 +7,6 @@ import dev.vez.adapters.ratis.RatisSettings;
 import dev.vez.app.config.ClusterKeys;
 import dev.vez.app.config.Config;
 import dev.vez.app.config.ConfigKeys;
-import dev.vez.domain.id.GroupId;
 import dev.vez.engine.group.GroupOptions;
 import dev.vez.ports.consensus.ConsensusGroupFactory;
 import dev.vez.ports.consensus.SnapshotCopyMeter;
@@ -56,21 +55,25 @@ final class ConsensusLibraries {
   }
 
   /**
-   * Creates the Raft log of a node that was standalone until now. The log begins after the last
-   * entry of its store.
+   * Creates a group's Raft log on a node that was standalone until now. The log begins after the
+   * last entry of its store.
    *
-   * @param folder folder for the log, which must be empty
+   * @param folder folder for the logs, without one of this group
    * @param checkpoint copies the store to a folder that does not exist, and returns its position
    */
   static void createLog(
-      Config config, String clusterId, Path folder, Function<Path, AppliedPosition> checkpoint)
+      Config config,
+      String clusterId,
+      Path folder,
+      int group,
+      Function<Path, AppliedPosition> checkpoint)
       throws IOException {
     String address = config.advertisedAddress().toString();
     switch (config.get(ClusterKeys.CONSENSUS)) {
       case JRAFT ->
           JraftConsensusGroups.createLog(
               JraftSettings.of(clusterId, config.get(ClusterKeys.NODE_ID), address, folder),
-              GroupId.DEFAULT.number(),
+              group,
               checkpoint);
       case RATIS ->
           RatisConsensusGroups.createLog(
@@ -80,7 +83,7 @@ final class ConsensusLibraries {
                   folder,
                   RatisSettings.Timing.DEFAULT,
                   RatisSettings.Limits.DEFAULT),
-              GroupId.DEFAULT.number(),
+              group,
               address,
               checkpoint);
     }

@@ -16,13 +16,12 @@ import dev.vez.app.runtime.ThreadExecutors;
 import dev.vez.app.runtime.ThreadTimers;
 import dev.vez.app.runtime.UnixCronParser;
 import dev.vez.app.telemetry.BrokerTelemetry;
-import dev.vez.engine.Engine;
 import dev.vez.engine.EngineOptions;
 import dev.vez.engine.EnginePorts;
 import dev.vez.engine.access.AccessOptions;
 import dev.vez.engine.access.ClientAccess;
 import dev.vez.engine.access.TokenHash;
-import dev.vez.engine.catalogue.ConfigView;
+import dev.vez.engine.node.Node;
 import dev.vez.engine.standalone.StandaloneConsensusGroup;
 import dev.vez.ports.consensus.ConsensusGroupFactory;
 import dev.vez.ports.runtime.Clock;
@@ -33,7 +32,7 @@ import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Creates the engine with its adapters: RocksDB, LuaJ and, in a cluster, a consensus library. */
+/** Creates the node with its adapters: RocksDB, LuaJ and, in a cluster, a consensus library. */
 @Module
 final class EngineModule {
 
@@ -85,7 +84,7 @@ final class EngineModule {
 
   @Provides
   @Singleton
-  static Engine engine(
+  static Node node(
       Clock clock,
       ThreadTimers timers,
       StateStoreFactory stores,
@@ -96,33 +95,34 @@ final class EngineModule {
       Optional<ClusterMember> member,
       BrokerTelemetry telemetry) {
     RandomSource random = new SplittableRandomSource();
-    ConfigView runtimeConfig = new ConfigView();
+
     EnginePorts ports =
         new EnginePorts(
             clock,
-            new ClockOffsetFile(folder.path()),
+            new DiskNodeFiles(folder.path(), folder.groups()),
             timers,
             new ThreadExecutors(EngineModule::logUncaught),
             random,
             stores,
             new DiskSpace(folder.path(), config.get(ConfigKeys.STORAGE_BYTES)),
             consensus,
-            new LuaHookCompiler(EngineOptionsMapper.scriptLimits(config), runtimeConfig, random),
+            runtimeConfig ->
+                new LuaHookCompiler(
+                    EngineOptionsMapper.scriptLimits(config), runtimeConfig, random),
             new UnixCronParser(),
-            runtimeConfig,
-            health,
+            health::changed,
             telemetry.telemetry());
     EngineOptions options = EngineOptionsMapper.config(config);
     return member
-        .map(it -> new Engine(ports, options, it.setup(), it.peers()))
-        .orElseGet(() -> new Engine(ports, options, null, null));
+        .map(it -> new Node(ports, options, it.setup(), it.peers()))
+        .orElseGet(() -> new Node(ports, options, null, null));
   }
 
   @Provides
   @Singleton
-  static ClientAccess access(Engine engine, Config config) {
+  static ClientAccess access(Node node, Config config) {
     String bootstrapKey = config.get(AuthKeys.BOOTSTRAP_KEY);
-    return engine.access(
+    return node.access(
         new AccessOptions(
             bootstrapKey.isEmpty() ? null : TokenHash.of(bootstrapKey),
             new SecureRandomSource(),

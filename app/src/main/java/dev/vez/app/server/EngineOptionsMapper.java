@@ -45,7 +45,8 @@ public final class EngineOptionsMapper {
         config.get(ConfigKeys.MESSAGE_CACHE_BYTES),
         config.get(ConfigKeys.DISK_RESERVE_BYTES),
         /* drainMillis= */ Math.max(1, config.get(ConfigKeys.DRAIN_TIMEOUT_MS)),
-        MachineVersion.NEWEST);
+        MachineVersion.NEWEST,
+        config.number(ConfigKeys.GROUPS_MAX));
   }
 
   /** Returns the limits for a script call. */

@@ -1,15 +1,12 @@
 package dev.vez.app.server;
 
+import dev.vez.domain.id.GroupId;
 import dev.vez.engine.group.GroupStatus;
-import dev.vez.engine.group.GroupStatusListener;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * Logs status changes and notifies a listener. A failed replica stays unavailable until the process
- * restarts, so this node is unhealthy from then on.
- */
-final class Health implements GroupStatusListener {
+/** Logs status changes of replicas, and notifies a listener. */
+final class Health {
 
   private static final Logger log = LoggerFactory.getLogger(Health.class);
 
@@ -26,15 +23,17 @@ final class Health implements GroupStatusListener {
     listener.run();
   }
 
-  @Override
-  public void changed(GroupStatus status) {
+  /** Called on the replica's group thread. */
+  void changed(GroupId group, GroupStatus status) {
+    String prefix = group.logPrefix();
     switch (status) {
       case GroupStatus.Failed _ -> {} // The replica has logged the reason.
-      case GroupStatus.Leading(var term) -> log.debug("This node is the leader (term {})", term);
-      case GroupStatus.Starting() -> log.debug("Starting");
-      case GroupStatus.Following(var leader) -> log.info("Node {} is the leader", leader);
-      case GroupStatus.LeaderUnknown() -> log.info("No known leader");
-      case GroupStatus.Stopped() -> log.debug("Stopped");
+      case GroupStatus.Leading(var term) ->
+          log.debug("{}This node is the leader (term {})", prefix, term);
+      case GroupStatus.Starting() -> log.debug("{}Starting", prefix);
+      case GroupStatus.Following(var leader) -> log.info("{}Node {} is the leader", prefix, leader);
+      case GroupStatus.LeaderUnknown() -> log.info("{}No known leader", prefix);
+      case GroupStatus.Stopped() -> log.debug("{}Stopped", prefix);
     }
     refresh();
   }

@@ -2,15 +2,23 @@ package dev.vez.app.server;
 
 import dev.vez.adapters.rocksdb.StoreMaintenance;
 import dev.vez.domain.id.GroupId;
+import dev.vez.domain.record.NamedGroup;
+import dev.vez.ports.storage.DamagedStoreException;
+import dev.vez.ports.storage.ReplicaList;
 import dev.vez.ports.storage.StoreException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Optional;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Consumer;
 
 /** Checks and salvages the stores of a node that is not running. */
 public final class OfflineStores implements AutoCloseable {
+
+  private static final int DEFAULT = GroupId.DEFAULT.number();
 
   private final DataFolder folder;
   private final StoreMaintenance maintenance;
@@ -39,16 +47,28 @@ public final class OfflineStores implements AutoCloseable {
   }
 
   /**
-   * Reads the store completely. If it is damaged, the node does not start with it.
+   * Reads all stores completely. If one is damaged, the node does not start with it.
    *
-   * @throws StartFailure with the first problem
+   * @return the number of stores @throws StartFailure with the first problem
    */
-  public void check() {
+  public int check() {
     try {
-      maintenance.check(GroupId.DEFAULT.number());
+      Set<Integer> groups = new TreeSet<>(maintenance.groups());
+      groups.add(DEFAULT);
+      new DiskNodeFiles(folder.path(), folder.groups())
+          .loadReplicas().replicas().stream()
+              .filter(replica -> replica.state() == ReplicaList.State.ACTIVE)
+              .forEach(replica -> groups.add(replica.group()));
+      groups.forEach(maintenance::check);
+      return groups.size();
     } catch (StoreException e) {
       throw new StartFailure(VezServer.textOf(e), e);
     }
+  }
+
+  /** Returns the numbers of the groups that were deleted by force, and whose stores remain. */
+  public List<Integer> groupsSetAside() {
+    return maintenance.groupsSetAside();
   }
 
   /** Whether the data folder belongs to a cluster node. */
@@ -57,22 +77,54 @@ public final class OfflineStores implements AutoCloseable {
   }
 
   /**
-   * Copies everything that is readable in the store into the data folder of a new standalone
+   * Copies everything that is readable in the stores into the data folder of a new standalone
    * broker. Does not read the Raft log.
    *
+   * @param group 0 for all groups, or the number of the only group to copy. Its queues then belong
+   *     to {@code default}
    * @param newFolder must be missing, empty, or left over from an earlier attempt
    * @param losses receives a line for each loss
    * @throws StartFailure if the store cannot be salvaged; no broker starts with the new folder then
    */
-  public RestoredFolder.Contents salvage(Path newFolder, Consumer<String> losses) {
+  public RestoredFolder.Contents salvage(int group, Path newFolder, Consumer<String> losses) {
     try (RestoredFolder target = RestoredFolder.begin(newFolder)) {
-      maintenance.salvage(GroupId.DEFAULT.number(), target.stores(), losses);
-      return target.complete(Optional.empty());
+      maintenance.salvage(group, target.stores(), DEFAULT, losses);
+      if (group == DEFAULT) {
+        salvageNamedGroups(target, losses);
+      }
+      return target.complete(Map.of());
     } catch (StoreException e) {
       throw new StartFailure("nothing could be salvaged: " + VezServer.textOf(e), e);
     } catch (IOException e) {
       throw new StartFailure("cannot write to " + newFolder + ": " + e, e);
     }
+  }
+
+  private void salvageNamedGroups(RestoredFolder target, Consumer<String> losses) {
+    Set<Integer> unlisted = new TreeSet<>(maintenance.groups());
+    unlisted.addAll(groupsSetAside());
+    unlisted.remove(DEFAULT);
+    for (NamedGroup group : target.namedGroups()) {
+      int number = group.number();
+      unlisted.remove(number);
+      try {
+        maintenance.salvage(
+            number, target.stores(), number, loss -> losses.accept(group.id().logPrefix() + loss));
+        if (target.isEmpty(number)) {
+          throw new DamagedStoreException("Its store contains no log entry");
+        }
+      } catch (DamagedStoreException e) {
+        target.discard(number);
+        losses.accept(
+            "Lost all queues of group %s (number %d): %s"
+                .formatted(group.name(), number, VezServer.textOf(e)));
+      }
+    }
+    unlisted.forEach(
+        number ->
+            losses.accept(
+                "Skipped the store of a deleted or unknown group; salvage it with --group "
+                    + number));
   }
 
   @Override

@@ -6,6 +6,10 @@ import dev.vez.adapters.rocksdb.database.RocksDbOptions;
 import dev.vez.adapters.rocksdb.folder.StoreFolders;
 import dev.vez.domain.id.GroupId;
 import dev.vez.domain.queue.QueueStateMachine;
+import dev.vez.domain.record.DirectoryRecord;
+import dev.vez.domain.record.NamedGroup;
+import dev.vez.domain.record.RecordKey;
+import dev.vez.domain.record.StateRecord;
 import dev.vez.engine.EngineOptions;
 import dev.vez.engine.standalone.RestoredState;
 import dev.vez.ports.storage.StateStore;
@@ -17,7 +21,11 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Creates the data folder of a standalone broker from a backup or a salvaged store. {@link
@@ -34,9 +42,26 @@ public final class RestoredFolder implements AutoCloseable {
    *
    * @param queues number of queues, including dead-letter queues
    * @param messages number of messages in any state
-   * @param time the old broker's wall clock at its last entry
+   * @param time the old broker's wall clock at its last entry; the earliest of all groups
+   * @param groups number of named groups
    */
-  public record Contents(long queues, long messages, Instant time) {}
+  public record Contents(long queues, long messages, Instant time, int groups) {
+
+    private Contents plus(Contents more) {
+      return new Contents(
+          queues + more.queues,
+          messages + more.messages,
+          time.isBefore(more.time) ? time : more.time,
+          groups);
+    }
+
+    /** Returns a line on what the new broker must configure; empty if it needs nothing. */
+    public Optional<String> advice() {
+      return groups == 0
+          ? Optional.empty()
+          : Optional.of("The broker needs groups.max = " + groups + " or more.");
+    }
+  }
 
   private final DataFolder folder;
 
@@ -54,9 +79,9 @@ public final class RestoredFolder implements AutoCloseable {
     return new RestoredFolder(DataFolder.openIncomplete(dataFolder));
   }
 
-  /** The folder in which {@link #restore} expects the checkpoint. The caller creates it. */
-  public Path checkpoint() {
-    return stores().resolve("download");
+  /** The folder in which {@link #restore} expects a group's checkpoint. The caller creates it. */
+  public Path checkpoint(int group) {
+    return stores().resolve("download-" + group);
   }
 
   /** The parent of the group folders until the data folder is complete. */
@@ -65,50 +90,90 @@ public final class RestoredFolder implements AutoCloseable {
   }
 
   /**
-   * Creates the store from the checkpoint, and completes the data folder.
+   * Creates the stores from the checkpoints, and completes the data folder.
    *
-   * @param digest checksum of the state in the checkpoint
+   * @param digests checksum of the state in each checkpoint, by group number
    * @throws StoreException if the checkpoint is damaged, or the store cannot be written
    */
-  public Contents restore(String digest) throws IOException {
+  public Contents restore(Map<Integer, String> digests) throws IOException {
     try (RocksDbStateStores stores = openStores()) {
-      stores.restore(GroupId.DEFAULT.number(), checkpoint());
+      for (int group : digests.keySet()) {
+        stores.restore(group, checkpoint(group));
+        StoreFolders.deleteAll(checkpoint(group));
+      }
     }
-    StoreFolders.deleteAll(checkpoint());
-    return complete(Optional.of(digest));
+    return complete(digests);
+  }
+
+  /** Returns the named groups that the new store of {@code default} lists. */
+  List<NamedGroup> namedGroups() {
+    return read(GroupId.DEFAULT.number(), RecordKey.Type.DIRECTORY).stream()
+        .flatMap(directory -> ((DirectoryRecord) directory).groups().stream())
+        .toList();
+  }
+
+  /** Whether a group's new store contains no log entry. */
+  boolean isEmpty(int group) {
+    return read(group, RecordKey.Type.GROUP).isEmpty();
+  }
+
+  private List<StateRecord> read(int group, RecordKey.Type type) {
+    List<StateRecord> records = new ArrayList<>();
+    try (RocksDbStateStores stores = openStores();
+        StateStore store = stores.open(group)) {
+      store.scan(type, records::add);
+    }
+    return records;
+  }
+
+  /** Deletes a named group's new store. The broker then starts that group without queues. */
+  void discard(int group) {
+    try (RocksDbStateStores stores = openStores()) {
+      stores.delete(group);
+    }
   }
 
   /**
-   * Prepares the store in {@link #stores} for a new broker, and moves it into place.
+   * Prepares the stores in {@link #stores} for a new broker, and moves them into place.
    *
-   * @param digest expected checksum of the state, if it is known
-   * @throws StoreException if the store is damaged or empty, or cannot be written
+   * @param digests expected checksums of the states by group number, as far as they are known
+   * @throws StoreException if a store is damaged or empty, or cannot be written
    */
-  Contents complete(Optional<String> digest) throws IOException {
+  Contents complete(Map<Integer, String> digests) throws IOException {
     Contents contents;
-    try (RocksDbStateStores stores = openStores();
-        StateStore store = stores.open(GroupId.DEFAULT.number())) {
-      QueueStateMachine machine =
-          QueueStateMachine.recover(store, EngineOptions.DEFAULT.messageCacheBytesMax());
-      if (digest.isPresent() && !digest.get().equals(machine.digest().toString())) {
-        throw new StoreException(
-            "the checksum of the state is " + machine.digest() + ", expected " + digest.get());
-      }
-      if (machine.queries().settings().isEmpty()) {
-        throw new StoreException("the store contains no log entry");
-      }
-      contents = contentsOf(machine);
-      RestoredState.apply(
-          RestoredState.firstEntry(store, machine, machine.queries().settings().get()),
-          machine,
-          store,
-          new ClockOffsetFile(folder.path()));
+    try (RocksDbStateStores stores = openStores()) {
+      contents =
+          stores.groups().stream()
+              .map(group -> prepare(stores, group, digests.get(group)))
+              .reduce(Contents::plus)
+              .orElseThrow();
     } catch (UncheckedIOException e) {
       throw e.getCause();
     }
     Files.move(stores(), folder.groups(), StandardCopyOption.ATOMIC_MOVE);
     folder.markComplete();
     return contents;
+  }
+
+  private Contents prepare(RocksDbStateStores stores, int group, @Nullable String digest) {
+    try (StateStore store = stores.open(group)) {
+      QueueStateMachine machine =
+          QueueStateMachine.recover(store, EngineOptions.DEFAULT.messageCacheBytesMax());
+      if (digest != null && !digest.equals(machine.digest().toString())) {
+        throw new StoreException(
+            "the checksum of the state is " + machine.digest() + ", expected " + digest);
+      }
+      if (machine.queries().settings().isEmpty()) {
+        throw new StoreException("the store contains no log entry");
+      }
+      Contents contents = contentsOf(machine);
+      RestoredState.apply(
+          RestoredState.firstEntry(store, machine, machine.queries().settings().get()),
+          machine,
+          store,
+          new DiskNodeFiles(folder.path(), stores()).clockOffset(group));
+      return contents;
+    }
   }
 
   private static Contents contentsOf(QueueStateMachine machine) {
@@ -119,7 +184,8 @@ public final class RestoredFolder implements AutoCloseable {
             .sum(),
         Instant.EPOCH
             .plus(machine.logTimeMicros(), ChronoUnit.MICROS)
-            .plusMillis(machine.clockOffsetMillis()));
+            .plusMillis(machine.clockOffsetMillis()),
+        machine.queries().catalogue().directory().groups().size());
   }
 
   private RocksDbStateStores openStores() {

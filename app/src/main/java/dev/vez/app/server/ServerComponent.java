@@ -10,16 +10,16 @@ import dev.vez.app.runtime.ThreadTimers;
 import dev.vez.app.telemetry.AuditFile;
 import dev.vez.app.telemetry.BrokerTelemetry;
 import dev.vez.app.tls.ServerCertificate;
-import dev.vez.engine.Engine;
 import dev.vez.engine.access.ClientAccess;
+import dev.vez.engine.node.Node;
 import dev.vez.ports.consensus.ConsensusGroupFactory;
 import dev.vez.ports.storage.StateStoreFactory;
 import jakarta.inject.Singleton;
 import java.util.Optional;
 
 /**
- * The engine with its adapters, and the client and peer ports. Nothing is started yet. Dagger
- * creates it from the two modules.
+ * The node with its adapters, and the client and peer ports. Nothing is started yet. Dagger creates
+ * it from the two modules.
  */
 @Singleton
 @Component(modules = {EngineModule.class, TransportModule.class})
@@ -31,7 +31,7 @@ interface ServerComponent {
 
   ConsensusGroupFactory consensus();
 
-  Engine engine();
+  Node node();
 
   ClientAccess access();
 

@@ -23,8 +23,8 @@ import dev.vez.app.runtime.ThreadTimers;
 import dev.vez.app.telemetry.AuditFile;
 import dev.vez.app.telemetry.BrokerTelemetry;
 import dev.vez.app.tls.ServerCertificate;
-import dev.vez.engine.Engine;
 import dev.vez.engine.access.ClientAccess;
+import dev.vez.engine.node.Node;
 import dev.vez.ports.consensus.ConsensusGroupFactory;
 import dev.vez.ports.peers.PeerTransport.Lane;
 import dev.vez.ports.runtime.Clock;
@@ -60,7 +60,7 @@ final class TransportModule {
   @Singleton
   static GrpcServer server(
       Config config,
-      Engine engine,
+      Node node,
       ClientAccess access,
       Optional<ClusterMember> member,
       Optional<ServerCertificate> certificate,
@@ -92,9 +92,9 @@ final class TransportModule {
         new BrokerApi(
             access.authentication(),
             access.useCases(),
-            member.map(it -> relay(engine, it)).orElse(CallRelay.NONE),
+            new CallRelay(node.router(), peer -> member.orElseThrow().peers().forClients(peer)),
             config.get(AuthKeys.INSECURE),
-            engine.clusterAdmin().<IntSupplier>map(admin -> admin::nodeCount).orElse(null),
+            node.clusterAdmin().<IntSupplier>map(admin -> admin::nodeCount).orElse(null),
             log,
             ThisProgram.VERSION),
         clock,
@@ -120,7 +120,7 @@ final class TransportModule {
   static Optional<NodeServer> nodes(
       Config config,
       GrpcServer server,
-      Engine engine,
+      Node node,
       ConsensusGroupFactory consensus,
       Optional<ClusterMember> member) {
     HostAndPort address = config.get(ClusterKeys.BIND_ADDR);
@@ -130,7 +130,7 @@ final class TransportModule {
                 address.toSocketAddress(),
                 it.tls(),
                 lane ->
-                    (lane == Lane.ENGINE ? engine.peerService() : consensus.peerService())
+                    (lane == Lane.ENGINE ? node.peerService() : consensus.peerService())
                         .orElseThrow()));
   }
 
@@ -168,9 +168,5 @@ final class TransportModule {
     String token = config.get(HttpKeys.METRICS_TOKEN);
     boolean isOpen = address.isLoopback() || config.get(AuthKeys.INSECURE);
     return token.isEmpty() && isOpen ? null : token;
-  }
-
-  private static CallRelay relay(Engine engine, ClusterMember member) {
-    return new CallRelay(engine.router(), member.peers()::forClients);
   }
 }

@@ -21,6 +21,7 @@ import dev.vez.app.tls.CertificateProblem;
 import dev.vez.app.tls.GeneratedSecret;
 import dev.vez.app.tls.NodeCertificate;
 import dev.vez.app.tls.ServerCertificate;
+import dev.vez.engine.Engine;
 import dev.vez.engine.access.ClientAccess;
 import dev.vez.engine.group.GroupStatus;
 import dev.vez.ports.peers.NodeTls;
@@ -136,7 +137,7 @@ public final class VezServer implements AutoCloseable {
     checkAccess(parts.access());
     checkBootstrapKey();
     telemetry.watch(
-        parts.engine().monitor(),
+        parts.node().monitor(),
         new DiskReadings(
             new DiskSpace(folder.path(), config.get(ConfigKeys.STORAGE_BYTES)),
             config.get(ConfigKeys.DISK_RESERVE_BYTES)),
@@ -147,13 +148,15 @@ public final class VezServer implements AutoCloseable {
         .health()
         .listen(
             () -> {
-              boolean isServing = parts.engine().isServing();
-              parts.transport().servingStatus().report(isServing && !parts.engine().isJoining());
+              boolean isServing = parts.node().isServing();
+              parts.transport().servingStatus().report(isServing && !parts.node().isJoining());
               if (isServing) {
                 systemd.ready();
               }
-              if (parts.engine().status() instanceof GroupStatus.Failed(var cause)) {
-                damage(cause).ifPresent(this::stopBecauseOf);
+              for (Engine engine : parts.node().engines()) {
+                if (engine.status() instanceof GroupStatus.Failed(var cause)) {
+                  damage(cause).ifPresent(this::stopBecauseOf);
+                }
               }
             });
   }
@@ -316,10 +319,11 @@ public final class VezServer implements AutoCloseable {
       // Connects to itself: the first TLS handshake loads many classes, and could otherwise take
       // longer than an election timeout.
       member.ifPresent(it -> it.peers().isConnected(config.get(ClusterKeys.BIND_ADDR).toString()));
-      undo.push(() -> parts.engine().stop().toCompletableFuture().join());
-      parts.engine().whenMembersChange(folder::saveMembers);
-      parts.engine().whenMembersChange(_ -> parts.health().refresh());
-      parts.engine().start().toCompletableFuture().join();
+      undo.push(() -> parts.node().stop().toCompletableFuture().join());
+      parts.node().whenMembersChange(folder::saveMembers);
+      parts.node().whenMembersChange(_ -> parts.health().refresh());
+      parts.node().whenLeadersChange(parts.health()::refresh);
+      parts.node().start().toCompletableFuture().join();
       return parts;
     } catch (CompletionException failure) {
       Throwable cause = failure.getCause() == null ? failure : failure.getCause();
@@ -365,13 +369,13 @@ public final class VezServer implements AutoCloseable {
         () -> {
           if (!parts
               .transport()
-              .drain(config.get(ConfigKeys.DRAIN_TIMEOUT_MS), parts.engine()::rejectWaiting)) {
+              .drain(config.get(ConfigKeys.DRAIN_TIMEOUT_MS), parts.node()::rejectWaiting)) {
             log.warn(
                 "Aborted calls that were still open after {} ms; their outcome is unknown to clients",
                 config.get(ConfigKeys.DRAIN_TIMEOUT_MS));
           }
         });
-    undo.push(() -> parts.engine().transferLeadership().toCompletableFuture().join());
+    undo.push(() -> parts.node().transferLeadership().toCompletableFuture().join());
     parts.http().ifPresent(this::listen);
   }
 

@@ -12,18 +12,18 @@ class ClockOffsetFileIT {
 
   @Test
   void shouldKeepTheLastOffsetForTheNextProcess(@TempDir Path folder) {
-    assertThat(new ClockOffsetFile(folder).load()).isEmpty();
+    assertThat(new ClockOffsetFile(folder.resolve(ClockOffsetFile.NAME)).load()).isEmpty();
 
-    new ClockOffsetFile(folder).save(36_000_000);
-    new ClockOffsetFile(folder).save(-7);
+    new ClockOffsetFile(folder.resolve(ClockOffsetFile.NAME)).save(36_000_000);
+    new ClockOffsetFile(folder.resolve(ClockOffsetFile.NAME)).save(-7);
 
-    assertThat(new ClockOffsetFile(folder).load()).hasValue(-7);
+    assertThat(new ClockOffsetFile(folder.resolve(ClockOffsetFile.NAME)).load()).hasValue(-7);
   }
 
   @Test
   void shouldIgnoreADamagedFile(@TempDir Path folder) throws IOException {
     Files.write(folder.resolve(ClockOffsetFile.NAME), new byte[] {'3', -1, 0});
 
-    assertThat(new ClockOffsetFile(folder).load()).isEmpty();
+    assertThat(new ClockOffsetFile(folder.resolve(ClockOffsetFile.NAME)).load()).isEmpty();
   }
 }

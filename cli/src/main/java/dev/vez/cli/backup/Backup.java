@@ -8,8 +8,12 @@ import java.io.InputStream;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
+import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -23,8 +27,8 @@ import java.util.regex.Pattern;
  * @param format data format of that version
  * @param queues number of queues, including dead-letter queues
  * @param messages number of messages in any state, counted just after the checkpoint
- * @param logIndex log index of the last entry included
- * @param digest checksum of the state
+ * @param logIndex log index of the last entry included, in the group {@code default}
+ * @param digests checksum of each group's state, by group number
  */
 record Backup(
     String id,
@@ -34,15 +38,17 @@ record Backup(
     long queues,
     long messages,
     long logIndex,
-    String digest,
+    Map<Integer, String> digests,
     List<StoredFile> files) {
 
   /**
-   * Name of a file in the folder or bucket: its revision, and its name in the checkpoint. Only
-   * RocksDB file names match, which rules out path traversal.
+   * Name of a file in the folder or bucket: its revision, the number of its group unless that is
+   * {@code default}, and its name in the checkpoint. Only RocksDB file names match, which rules out
+   * path traversal.
    */
   static final Pattern STORED_NAME =
-      Pattern.compile("\\d{1,19}-(?:CURRENT|(?:MANIFEST|OPTIONS)-\\d+|\\d+\\.(?:sst|log))");
+      Pattern.compile(
+          "\\d{1,19}-(?:g(?<group>\\d{1,9})-)?(?<name>CURRENT|(?:MANIFEST|OPTIONS)-\\d+|\\d+\\.(?:sst|log))");
 
   /** Enough for 100,000 files. */
   private static final int MANIFEST_BYTES_MAX = 16 << 20;
@@ -63,6 +69,8 @@ record Backup(
               digest (?<digest>\\p{Graph}+)
               """);
 
+  private static final Pattern GROUP = Pattern.compile("\\Ggroup ([1-9]\\d{0,8}) (\\p{Graph}+)\n");
+
   private static final Pattern FILE =
       Pattern.compile("file ([0-9a-f]{64}) (\\d{1,18}) (" + STORED_NAME + ")");
 
@@ -76,7 +84,16 @@ record Backup(
 
     /** The name in the checkpoint. */
     String name() {
-      return stored.substring(stored.indexOf('-') + 1);
+      return parts().group("name");
+    }
+
+    /** The number of the group whose checkpoint contains the file. */
+    int group() {
+      return Integer.parseInt(Objects.requireNonNullElse(parts().group("group"), "0"));
+    }
+
+    private MatchResult parts() {
+      return STORED_NAME.matcher(stored).results().findFirst().orElseThrow();
     }
   }
 
@@ -104,7 +121,12 @@ record Backup(
     text.append("queues ").append(queues).append('\n');
     text.append("messages ").append(messages).append('\n');
     text.append("log-index ").append(logIndex).append('\n');
-    text.append("digest ").append(digest).append('\n');
+    new TreeMap<>(digests)
+        .forEach(
+            (group, digest) ->
+                text.append(group == 0 ? "digest " : "group " + group + " ")
+                    .append(digest)
+                    .append('\n'));
     for (StoredFile file : files) {
       text.append("file ").append(file.sha256()).append(' ').append(file.bytes());
       text.append(' ').append(file.stored()).append('\n');
@@ -135,6 +157,9 @@ record Backup(
     if (!header.group("id").equals(id)) {
       throw new IOException("its manifest belongs to backup " + header.group("id"));
     }
+    Map<Integer, String> digests = new TreeMap<>(Map.of(0, header.group("digest")));
+    Matcher groups = GROUP.matcher(text.substring(header.end()));
+    groups.results().forEach(line -> digests.put(Integer.valueOf(line.group(1)), line.group(2)));
     return new Backup(
         id,
         header.group("broker"),
@@ -143,11 +168,11 @@ record Backup(
         Long.parseLong(header.group("queues")),
         Long.parseLong(header.group("messages")),
         Long.parseLong(header.group("index")),
-        header.group("digest"),
-        files(text.substring(header.end())));
+        digests,
+        files(groups.replaceAll(""), digests.keySet()));
   }
 
-  private static List<StoredFile> files(String lines) throws IOException {
+  private static List<StoredFile> files(String lines, Set<Integer> groups) throws IOException {
     List<StoredFile> files = new ArrayList<>();
     Set<String> names = new HashSet<>();
     for (String line : lines.lines().toList()) {
@@ -157,12 +182,15 @@ record Backup(
       }
       StoredFile file =
           new StoredFile(parts.group(3), Long.parseLong(parts.group(2)), parts.group(1));
-      if (!names.add(file.name())) {
+      if (!groups.contains(file.group())) {
+        throw new IOException("its manifest has an invalid line: " + line);
+      }
+      if (!names.add(file.group() + "/" + file.name())) {
         throw new IOException("its manifest lists " + file.name() + " twice");
       }
       files.add(file);
     }
-    if (!names.contains("CURRENT")) {
+    if (!groups.stream().allMatch(group -> names.contains(group + "/CURRENT"))) {
       throw new IOException("its manifest does not list the file CURRENT");
     }
     return files;

@@ -127,7 +127,7 @@ final class BackupCreateCommand extends BrokerCommand {
                             + queue.getRetrying())
                 .sum(),
             checkpoint.getLogIndex(),
-            checkpoint.getDigest(),
+            Map.of(0, checkpoint.getDigest()),
             checkpoint.getFilesList().stream().map(files::get).toList());
     backups.complete(backup);
     print(

@@ -70,9 +70,9 @@ final class BackupRestoreCommand extends BackupSubcommand {
       throw new IOException(otherVersion.get());
     }
     try (Progress progress = new Progress(backup.bytes(), Long.MAX_VALUE, terminal())) {
-      backups.extract(backup, folder.checkpoint(), progress);
+      backups.extract(backup, folder, progress);
     }
-    RestoredFolder.Contents contents = folder.restore(backup.digest());
+    RestoredFolder.Contents contents = folder.restore(backup.digests());
     out()
         .printf(
             """
@@ -80,6 +80,7 @@ final class BackupRestoreCommand extends BackupSubcommand {
             Messages accepted after the backup are missing. Messages acked since then will be delivered again.
             """,
             backup.id(), backup.broker(), dataFolder, contents.queues(), contents.messages());
+    contents.advice().ifPresent(out()::println);
     if (id.isEmpty()) {
       backups
           .warningOfAnother(backup.broker())

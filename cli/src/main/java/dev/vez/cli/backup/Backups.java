@@ -2,6 +2,7 @@ package dev.vez.cli.backup;
 
 import static java.io.OutputStream.nullOutputStream;
 
+import dev.vez.app.server.RestoredFolder;
 import dev.vez.cli.backup.Backup.StoredFile;
 import dev.vez.cli.backup.BackupTarget.Content;
 import dev.vez.cli.backup.BackupTarget.Item;
@@ -284,11 +285,12 @@ final class Backups {
     }
   }
 
-  /** Copies the files of a backup to a folder that does not exist yet, and verifies them. */
-  void extract(Backup backup, Path folder, Progress progress) throws IOException {
-    Files.createDirectory(folder);
+  /** Copies the files of a backup to the folders for checkpoints, and verifies them. */
+  void extract(Backup backup, RestoredFolder folder, Progress progress) throws IOException {
+
     for (StoredFile file : backup.files()) {
-      try (OutputStream out = Files.newOutputStream(folder.resolve(file.name()))) {
+      Path checkpoint = Files.createDirectories(folder.checkpoint(file.group()));
+      try (OutputStream out = Files.newOutputStream(checkpoint.resolve(file.name()))) {
         copy(file, out);
       }
       progress.add(file.bytes());

@@ -16,8 +16,18 @@ final class StoreCheckCommand extends StoreSubcommand {
 
   @Override
   public Integer call() {
-    offline(OfflineStores::check);
-    out().println("The store is intact");
+    offline(this::check);
     return 0;
+  }
+
+  private void check(OfflineStores stores) {
+    int count = stores.check();
+    out().println(count == 1 ? "The store is intact" : "All " + count + " stores are intact");
+    for (int group : stores.groupsSetAside()) {
+      out()
+          .println(
+              "Not checked: the store of a group that was deleted by force; see vez store salvage --group "
+                  + group);
+    }
   }
 }

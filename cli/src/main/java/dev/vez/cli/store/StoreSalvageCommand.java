@@ -34,6 +34,12 @@ final class StoreSalvageCommand extends StoreSubcommand {
               + " if a majority of the nodes have lost their data.")
   private boolean isClusterLost;
 
+  @Option(
+      names = "--group",
+      paramLabel = "NUMBER",
+      description = "Salvage only the store in the folder group-NUMBER, without API keys.")
+  private int group;
+
   @Override
   public Integer call() {
     offline(this::salvage);
@@ -41,7 +47,7 @@ final class StoreSalvageCommand extends StoreSubcommand {
   }
 
   private void salvage(OfflineStores stores) {
-    if (stores.isOfCluster() && !isClusterLost) {
+    if (stores.isOfCluster() && !isClusterLost && !stores.groupsSetAside().contains(group)) {
       throw new CommandFailure(
           """
           the data folder belongs to a cluster node, and may be missing accepted messages
@@ -52,17 +58,23 @@ final class StoreSalvageCommand extends StoreSubcommand {
     AtomicBoolean hasLosses = new AtomicBoolean();
     RestoredFolder.Contents contents =
         stores.salvage(
+            group,
             newFolder,
             loss -> {
               hasLosses.set(true);
               out().println(TerminalText.of(loss));
             });
     String what =
-        hasLosses.get() ? "the rest" : stores.isOfCluster() ? "this node's store" : "everything";
+        hasLosses.get()
+            ? "the rest"
+            : group != 0
+                ? "group " + group
+                : stores.isOfCluster() ? "this node's store" : "everything";
     out()
         .printf(
             "Salvaged %s to %s (queues: %d, messages: %d)%n",
             what, newFolder, contents.queues(), contents.messages());
+    contents.advice().ifPresent(out()::println);
     if (hasLosses.get() || stores.isOfCluster()) {
       out()
           .printf(

@@ -58,7 +58,7 @@ public final class CheckpointService implements Checkpoints {
     this.calls = calls;
     this.group = group;
     this.stores = stores;
-    this.folder = stores.checkpoints();
+    this.folder = stores.checkpoints().resolve(Integer.toString(group.id().number()));
     this.clock = clock;
     this.timers = timers;
     this.executor = executor;

@@ -160,10 +160,11 @@ public final class StoreSalvage {
   /**
    * Copies the store.
    *
+   * @param group number of the group that the new store belongs to
    * @return position of the new store, one after that of the damaged one
    * @throws DamagedStoreException if a record that the messages depend on is damaged
    */
-  public AppliedPosition run() {
+  public AppliedPosition run(int group) {
     try (var reader = new DamagedReader(source)) {
       StoreHeader old = source.header();
       var position = new AppliedPosition(old.position().index() + 1, old.position().term());
@@ -188,7 +189,7 @@ public final class StoreSalvage {
       copyIdempotencyKeys(reader);
       writeFlows(position);
       sums.forEach((queue, sum) -> put(new DigestRecord(queue, sum)));
-      target.complete(new StoreHeader(old.group(), position));
+      target.complete(new StoreHeader(group, position));
       return position;
     } catch (RocksDBException | DamagedRowException e) {
       throw Failures.of("The store could not be copied", e);
