@@ -8,6 +8,7 @@ import dev.vez.cli.cluster.ClusterCommand;
 import dev.vez.cli.config.ConfigCommand;
 import dev.vez.cli.definitions.ExportCommand;
 import dev.vez.cli.definitions.ImportCommand;
+import dev.vez.cli.group.GroupsCommand;
 import dev.vez.cli.queue.BatchCommand;
 import dev.vez.cli.queue.CancelCommand;
 import dev.vez.cli.queue.ConsumeCommand;
@@ -91,6 +92,7 @@ public final class VezCommand implements Runnable {
           ContextCommand.class,
           AuthCommand.class,
           ClusterCommand.class,
+          GroupsCommand.class,
           CertCommand.class,
           PublishCommand.class,
           BatchCommand.class,

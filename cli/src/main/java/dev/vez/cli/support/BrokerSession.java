@@ -9,6 +9,8 @@ import dev.vez.client.VezClient;
 import dev.vez.client.VezException;
 import dev.vez.ports.peers.ProgramVersion;
 import dev.vez.protos.vez.v1.GetVersionRequest;
+import dev.vez.protos.vez.v1.ListGroupsRequest;
+import dev.vez.protos.vez.v1.ListGroupsResponse;
 import dev.vez.protos.vez.v1.ListQueuesRequest;
 import dev.vez.protos.vez.v1.Version;
 import dev.vez.protos.vez.v1.VezAdminGrpc;
@@ -175,6 +177,11 @@ public final class BrokerSession implements AutoCloseable {
         Polling.pause();
       }
     }
+  }
+
+  /** Returns the Raft groups other than {@code default}. */
+  public ListGroupsResponse groups() {
+    return call(VezAdminGrpc.getListGroupsMethod(), ListGroupsRequest.getDefaultInstance());
   }
 
   /** Makes a call that may take long, such as a purge of many messages. */

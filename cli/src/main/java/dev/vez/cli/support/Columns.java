@@ -3,6 +3,7 @@ package dev.vez.cli.support;
 import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Collectors;
 
 /**
  * Prints a table with two spaces between columns. The first column and texts are aligned to the
@@ -39,6 +40,13 @@ public final class Columns {
   /** Creates a table with texts in all columns, without an indent. */
   public static Columns ofTexts(String... titles) {
     return new Columns("", List.of(titles), true);
+  }
+
+  /** Formats a cell with several values, such as {@code 1,2,3}; a hyphen if there are none. */
+  public static String list(List<?> values) {
+    return values.isEmpty()
+        ? "-"
+        : TerminalText.of(values.stream().map(String::valueOf).collect(Collectors.joining(",")));
   }
 
   /** Adds a row. Cells in columns without a title are not printed. */
