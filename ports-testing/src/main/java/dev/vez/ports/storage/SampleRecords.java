@@ -114,8 +114,6 @@ public final class SampleRecords {
             List.of(new Grant(Grant.Kind.PRODUCE, "*"), new Grant(Grant.Kind.ADMIN, "orders.*")),
             "key-2"),
         new AuthenticationRecord(),
-        directory(90),
-        new FenceRecord(90, true),
         delayed(queue, 1_700_000_060_123_456L, new MessagePosition(61, 62)),
         failure(queue, new MessagePosition(20, 1)),
         idempotencyKey(queue),
@@ -148,7 +146,9 @@ public final class SampleRecords {
             queue,
             "tenant-10",
             info(new MessagePosition(414, 415)).inLane("lane-1", new MessagePosition(416, 417))),
-        new LaneTimerRecord(queue, "tenant-10", 418, "lane-1"));
+        new LaneTimerRecord(queue, "tenant-10", 418, "lane-1"),
+        directory(90),
+        new FenceRecord(90, true));
   }
 
   private static UniqueKeyRecord named(QueueId queue, String name, KeyState state) {
