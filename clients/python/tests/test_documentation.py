@@ -81,6 +81,12 @@ def test_page_on_testing(start, tmp_path):
     assert "3 passed" in follow("docs/testing.md", start, tmp_path)["pytest"]
 
 
+def test_page_on_middleware(start, tmp_path):
+    (sample,) = re.findall("```python\n(.*?)```", (ROOT / "docs/observability.md").read_text(), re.DOTALL)
+    (tmp_path / "sample.py").write_text(sample)
+    assert start("python sample.py").finish() == "Request r-17\n"
+
+
 def test_recipes_of_the_page_on_jobs(start, tmp_path):
     programs = {}
     for recipe in re.findall("```python\n(.*?)```", (ROOT / "docs/jobs.md").read_text(), re.DOTALL):

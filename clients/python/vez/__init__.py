@@ -11,6 +11,7 @@ from ._errors import UniqueKeyConflict, VezError
 from ._job import Job, JobBatch, Pause, Permanent, RetryAfter, Snooze, Stopped, StopReason, Verdict
 from ._job_type import JobType
 from ._message import Message, MessageOptions, Published
+from ._middleware import AsyncMiddleware, Middleware
 from ._route import route
 from ._settings import LaneLimits, Limits, LimitSettings, QueueSettings, TenantSettings
 from ._status import Counts, Status
@@ -19,6 +20,7 @@ __all__ = [
     "AsyncBatch",
     "AsyncClient",
     "AsyncConsumer",
+    "AsyncMiddleware",
     "Batch",
     "Client",
     "Consumer",
@@ -31,6 +33,7 @@ __all__ = [
     "Limits",
     "Message",
     "MessageOptions",
+    "Middleware",
     "Pause",
     "Permanent",
     "Published",

@@ -4,19 +4,20 @@ from __future__ import annotations
 
 import asyncio
 import time
-from collections.abc import Awaitable, Iterable
+from collections.abc import Awaitable, Iterable, Sequence
 from concurrent.futures import ThreadPoolExecutor
 from datetime import timedelta
 from functools import partial
-from typing import TYPE_CHECKING, Callable, TypeVar, overload
+from typing import TYPE_CHECKING, Any, Callable, TypeVar, overload
 
-from . import _arguments, _message, _process
+from . import _arguments, _handler, _message, _middleware, _process
 from ._batch import AsyncBatch
 from ._client import RUN_SECONDS, WAIT_SECONDS_MAX, CancelResult, Client, Handle, encode_all
 from ._consumer import Consumer
 from ._endpoints import File
 from ._job import Job
-from ._message import ABSENT, BATCH_TIMEOUT, Message, MessageOptions, Published
+from ._message import ABSENT, BATCH_TIMEOUT, Headers, Message, MessageOptions, Published
+from ._middleware import AsyncMiddleware
 from ._proto import service_pb2
 from ._runners import Tasks
 from ._settings import LimitSettings, QueueSettings, TenantSettings
@@ -36,7 +37,7 @@ class AsyncClient:
     """A client for asyncio, with the arguments, behaviour and errors of :class:`vez.Client`. It never blocks the loop.
 
     Close it with ``async with`` or `close` before the event loop ends. Cancelling a call does not undo it: a message
-    may still be published.
+    may still be published. A middleware is an ``async def`` function that awaits ``next()``.
     """
 
     def __init__(
@@ -51,6 +52,8 @@ class AsyncClient:
         shutdown_timeout: float | timedelta = 20,
         idempotent: bool = True,
         worker_name: str = "",
+        middleware: Sequence[AsyncMiddleware] = (),
+        headers: Headers | None = None,
     ) -> None:
         self._client = Client(
             address,
@@ -62,7 +65,9 @@ class AsyncClient:
             shutdown_timeout=shutdown_timeout,
             idempotent=idempotent,
             worker_name=worker_name,
+            headers=headers,
         )
+        self._client._middleware = _middleware.validate(middleware, is_async=True)
 
     async def declare_queue(self, queue: str, **settings: Unpack[QueueSettings]) -> None:
         """Creates a queue if it is missing, and declares its settings. See `Client.declare_queue`."""
@@ -91,6 +96,10 @@ class AsyncClient:
     async def publish_all(self, messages: Iterable[Message]) -> list[Published]:
         """Publishes messages in batches, and waits until all are durable. See `Client.publish_all`."""
         return await self._publish(encode_all(messages))
+
+    def outbox_row(self, message: Message) -> dict[str, Any]:
+        """Returns the values for the outbox table. See `Client.outbox_row`."""
+        return self._client.outbox_row(message)
 
     def batch(self, follow_up: Message, *, timeout: float | timedelta = BATCH_TIMEOUT) -> AsyncBatch:
         """Returns a batch of jobs for an ``async with`` block. See `Client.batch`."""
@@ -127,6 +136,7 @@ class AsyncClient:
 
         The stop signal cancels the task. Returns at once. Raises RuntimeError if no event loop is running.
         """
+        _handler.validate(handler, is_async=True)
         return AsyncConsumer(self._client._consume(queue, handler, Tasks, concurrency))
 
     async def run(self) -> None:
@@ -165,7 +175,7 @@ class AsyncClient:
 
     async def _publish(self, messages: list[tuple[str, service_pb2.NewMessage]]) -> list[Published]:
         # The caller waits for its messages, which limits their number.
-        outcomes = self._client._cells.send(messages, may_block=False)
+        outcomes = self._client._send(messages, may_block=False)
         await asyncio.gather(*map(asyncio.wrap_future, outcomes), return_exceptions=True)
         return [each.result() for each in outcomes]
 

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import asyncio
+import contextvars
 import logging
 import threading
 from collections.abc import Awaitable
@@ -67,7 +68,7 @@ class Batch:
         self._client._before_waiting()
         if self._published:
             raise RuntimeError("This batch has already been used. Call batch() again.")
-        opened = self._published = self._cell.publisher.send(self._queue, [self._follow_up])[0].result()
+        opened = self._published = self._client._send([(self._queue, self._follow_up)])[0].result()
         self._reference = service_pb2.BatchRef(queue=self._queue, unique_key=opened.unique_key, message_id=opened.id)
         self._is_open = True
         return self
@@ -89,6 +90,7 @@ class Batch:
     def _add(self, message: Message) -> Future[None] | None:
         _process.reject_fork()
         queue, member = _message.encode(message)
+        _message.add_headers(member, self._client._headers)
         with self._lock:
             if not self._is_open:
                 raise RuntimeError("The batch is not open. Publish its members inside its 'with' block.")
@@ -128,7 +130,7 @@ class AsyncBatch:
 
     async def __aenter__(self) -> AsyncBatch:
         thread = ThreadPoolExecutor(1)
-        opening = thread.submit(self._batch.__enter__)
+        opening = thread.submit(contextvars.copy_context().run, self._batch.__enter__)
         try:
             await asyncio.wrap_future(opening)
         except asyncio.CancelledError as error:

@@ -8,21 +8,22 @@ import os
 import signal
 import threading
 import time
-from collections.abc import Iterable, Iterator, Mapping
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from concurrent.futures import Future, as_completed
 from contextlib import contextmanager
 from datetime import timedelta
 from functools import partial
 from typing import TYPE_CHECKING, Any, Callable, Literal, NoReturn, TypeVar, Union, cast, overload
 
-from . import _arguments, _errors, _message, _process, _route, _settings
+from . import _arguments, _errors, _handler, _message, _middleware, _process, _route, _settings, _telemetry
 from ._batch import AsyncBatch, Batch
 from ._cells import Cell, Cells
 from ._consumer import Consumer
 from ._endpoints import File
 from ._errors import VezError
 from ._handler import Handler
-from ._message import ABSENT, BATCH_TIMEOUT, NAME_BYTES_MAX, Message, MessageOptions, Published
+from ._message import ABSENT, BATCH_TIMEOUT, NAME_BYTES_MAX, Headers, Message, MessageOptions, Published
+from ._middleware import Middleware
 from ._proto import service_pb2, settings_pb2
 from ._runners import Runner, Threads
 from ._settings import LimitSettings, QueueSettings, TenantSettings
@@ -79,6 +80,11 @@ class Client:
         idempotent: whether the client uses safe retries. It then sends a message again if the outcome is unknown, for
             at most an hour, and the broker accepts the message only once.
         worker_name: the name that operators see, at most 128 bytes; by default ``host:pid``.
+        middleware: functions ``(job, next)`` that run around each handler, the first outermost. ``next()`` returns the
+            handler's result or raises its error. A middleware must call it once, or raise an error such as a `Verdict`.
+            It cannot change the result or suppress a failure.
+        headers: a function that returns headers for each published message, such as a request ID. It runs in the
+            caller's context. None values are omitted, and the message's own headers take precedence.
     """
 
     def __init__(
@@ -93,7 +99,13 @@ class Client:
         shutdown_timeout: float | timedelta = 20,
         idempotent: bool = True,
         worker_name: str = "",
+        middleware: Sequence[Middleware] = (),
+        headers: Headers | None = None,
     ) -> None:
+        if headers is not None and (not callable(headers) or _handler.is_coroutine_function(headers)):
+            raise _arguments.wrong_type("headers", "a synchronous function that returns a dict", headers)
+        self._headers = headers
+        self._middleware = _middleware.validate(middleware, is_async=False)
         self._worker_name = _arguments.text("worker_name", worker_name, bytes_max=NAME_BYTES_MAX)
         self._timeout = _arguments.seconds("timeout", timeout, least=0.001)
         self._shutdown_timeout = _arguments.seconds("shutdown_timeout", shutdown_timeout)
@@ -163,7 +175,7 @@ class Client:
         its unique key is held, the error is a `UniqueKeyConflict`.
         """
         self._before_waiting()
-        return self._cells.send([_message.encode_single(first, payload, options)])[0].result()
+        return self._send([_message.encode_single(first, payload, options)])[0].result()
 
     def publish_all(self, messages: Iterable[Message]) -> list[Published]:
         """Publishes messages to any queues, and waits until all are durable, within one timeout.
@@ -175,7 +187,7 @@ class Client:
         """
         self._before_waiting()
         # Blocking would start a new timeout for each queue, but it is how a stalled cell fails fast.
-        outcomes = self._cells.send(encode_all(messages), may_block=len(self._cells.all) > 1)
+        outcomes = self._send(encode_all(messages), may_block=len(self._cells.all) > 1)
         for each in outcomes:
             each.exception()
         return [each.result() for each in outcomes]
@@ -193,7 +205,20 @@ class Client:
         Returns a future for the result, or for a VezError, which is logged if nobody retrieves it. Callbacks of the
         future run in a thread of the client, and must not block.
         """
-        return self._cells.send([_message.encode(message)])[0]
+        return self._send([_message.encode(message)])[0]
+
+    def _send(
+        self, messages: list[tuple[str, service_pb2.NewMessage]], *, may_block: bool = True
+    ) -> Sequence[Future[Published]]:
+        for _, message in messages:
+            _message.add_headers(message, self._headers)
+        return _telemetry.trace_send(messages, partial(self._cells.send, messages, may_block=may_block))
+
+    def outbox_row(self, message: Message) -> dict[str, Any]:
+        """Like `Message.outbox_row`, but adds this client's `headers`. It does not connect."""
+        queue, encoded = _message.encode(message)
+        _message.add_headers(encoded, self._headers)
+        return _message.outbox_row(queue, encoded)
 
     def batch(self, follow_up: Message, *, timeout: float | timedelta = BATCH_TIMEOUT) -> Batch:
         """Returns a batch of jobs for a ``with`` block.
@@ -320,6 +345,7 @@ class Client:
                 milliseconds, use 10 or more, because each fetches its next message after it has finished the last one.
                 With several cells, it is divided among them, and must be at least their number, which is the default.
         """
+        _handler.validate(handler, is_async=False)
         return self._consume(queue, handler, Threads, concurrency)
 
     def _consume(
@@ -327,6 +353,7 @@ class Client:
     ) -> Consumer:
         queue = _arguments.queue_name(queue)
         _route.check_queue(queue, handler)
+        handler = _middleware.wrap(handler, self._middleware, self._headers)
         if concurrency is not None:
             concurrency = _arguments.integer("concurrency", concurrency, 1, _CONCURRENCY_MAX)
         parts = [

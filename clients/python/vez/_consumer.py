@@ -17,11 +17,11 @@ from functools import partial
 from itertools import accumulate
 from typing import Any
 
-from . import _arguments, _errors, _process, _runners
+from . import _arguments, _errors, _process, _runners, _telemetry
 from ._cells import Cell
 from ._connection import REJECTED, Backoff, Stream
-from ._handler import Outcome, label, truncate
-from ._job import Job, StopReason, StopSignal, job_of
+from ._handler import Outcome, label, log_fields, truncate
+from ._job import Job, Permanent, StopReason, StopSignal, job_of
 from ._proto import service_pb2
 from ._runners import Done, Runner
 
@@ -92,6 +92,8 @@ class _Attempt:
     def __init__(self, delivery: service_pb2.Delivery, job: Job) -> None:
         self.id: str = delivery.message.id
         self.label = label(job)
+        self.log_fields = log_fields(job)
+        self._is_first_or_last = job.attempts == 0 or job.is_last_attempt
         self._error_prefix = f"[{job.type}] " if job.type else ""
         self._limits = job._limits
         self.signal = job._signal
@@ -146,6 +148,11 @@ class _Attempt:
     @property
     def timeout_at(self) -> float:
         return math.inf if self.is_pending else self._started + self._limits.timeout
+
+    @property
+    def is_timeout_an_error(self) -> bool:
+        """Whether the job has timed out in an attempt whose failure is logged as an error."""
+        return self.stop_reason == "timeout" and (self._is_first_or_last or self._limits.is_last_of_type)
 
     @property
     def publishes(self) -> bool:
@@ -389,12 +396,18 @@ class Consumer:
         self._resume(attempt)
         if attempt.grace_ends_at <= now and not attempt.settlement:
             attempt.grace_ends_at = math.inf
-            _LOG.warning(
+            error = TimeoutError("the job has timed out") if attempt.is_timeout_an_error else None
+            if error:
+                _telemetry.report_error(error, attempt.log_fields)
+            _LOG.log(
+                logging.ERROR if error else logging.WARNING,
                 "Queue %s: the handler of message %s ignores the stop signal (%s) and may overlap with the next "
                 "delivery. Call job.check_stop() regularly.",
                 self._subject,
                 attempt.label,
                 attempt.stop_reason,
+                exc_info=error,
+                extra=attempt.log_fields,
             )
             if attempt.stop_reason != "lease_lost":  # The broker accepts a late ack if nobody else has the job.
                 attempt.is_given_up = True
@@ -424,7 +437,9 @@ class Consumer:
     def _reject(self, attempt: _Attempt, why: object) -> None:
         """Dead-letters a job whose ack cannot be applied, because a retry would repeat its work."""
         text = f"cannot publish the job's messages or store its result: {why}"
-        _LOG.warning("Queue %s: message %s failed: %s", self._subject, attempt.label, text)
+        error, fields = Permanent(text), attempt.log_fields
+        _telemetry.report_error(error, fields)
+        _LOG.error("Queue %s: message %s failed: %s", self._subject, attempt.label, text, exc_info=error, extra=fields)
         self._acked.pop(attempt.id, None)
         self._running.setdefault(attempt.id, attempt)
         attempt.times_sent = 0

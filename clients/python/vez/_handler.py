@@ -23,7 +23,7 @@ from subprocess import Popen
 from threading import Thread
 from typing import Any, Callable, Literal
 
-from . import _arguments, _message, _tracing
+from . import _arguments, _message, _telemetry
 from ._job import Job, Pause, Permanent, RetryAfter, Snooze, Stopped, Verdict
 from ._message import AMOUNT_MAX
 from ._proto import service_pb2
@@ -91,6 +91,17 @@ def label(job: Job) -> str:
     return f"{job.id} [{job.type}]" if job.type else job.id
 
 
+def log_fields(job: Job) -> dict[str, object]:
+    """Returns the attributes for a job's log records."""
+    return {
+        "vez_queue": job.queue,
+        "vez_type": job.type,
+        "vez_tenant": job.tenant,
+        "vez_id": job.id,
+        "vez_attempt": job.attempts + 1,
+    }
+
+
 def truncate(error: str) -> str:
     return error[:_ERROR_BYTES_MAX].encode(errors="backslashreplace")[:_ERROR_BYTES_MAX].decode(errors="ignore")
 
@@ -131,29 +142,28 @@ def validate(handler: Callable[..., object], *, is_async: bool, is_typed: bool =
 def run(handler: Handler, job: Job) -> Outcome:
     """Calls a handler, and logs its failure. Never raises."""
     subject = f"Queue {job.queue}, message {label(job)}"  # The handler can change the job.
-    try:
-        with _tracing.extracted(job.headers):
-            result = _await(handler(job), may_block=True)
-        outcome = _succeeded(job, result)
-    except BaseException as error:  # Also SystemExit: one message must not end a worker.
-        return _with_usage(subject, job, _failed(subject, job, error))
+    fields = log_fields(job)
+    with _telemetry.ProcessSpan(job) as span:
+        try:
+            outcome = _succeeded(job, finish(handler(job), may_block=True))
+        except BaseException as error:  # Also SystemExit: one message must not end a worker.
+            outcome = _failed(subject, job, error)
+            _report(subject, fields, span, job, outcome)
     return _with_usage(subject, job, outcome)
 
 
 async def run_async(handler: Handler, job: Job) -> Outcome:
     """Like `run`. Raises only KeyboardInterrupt, which on an event loop is meant for the program."""
     subject = f"Queue {job.queue}, message {label(job)}"
-    try:
-        with _tracing.extracted(job.headers):
-            result = handler(job)
-            while inspect.isawaitable(result):
-                result = await result
-            _await(result, may_block=False)
-        outcome = _succeeded(job, result)
-    except KeyboardInterrupt:
-        raise
-    except BaseException as error:
-        return _with_usage(subject, job, _failed(subject, job, error))
+    fields = log_fields(job)
+    with _telemetry.ProcessSpan(job) as span:
+        try:
+            outcome = _succeeded(job, await finish_async(handler(job)))
+        except KeyboardInterrupt:
+            raise
+        except BaseException as error:
+            outcome = _failed(subject, job, error)
+            _report(subject, fields, span, job, outcome)
     return _with_usage(subject, job, outcome)
 
 
@@ -191,15 +201,40 @@ def _failed(subject: str, job: Job, error: BaseException) -> Outcome:
     if job.stop_reason:
         text = f"stopped ({job.stop_reason})" + ("" if isinstance(error, Stopped) else f": {text}")
     outcome._text = truncate(text)
-    is_cancelled = job.stop_reason == "cancelled" and isinstance(error, (Stopped, asyncio.CancelledError))
-    if outcome.verdict not in ("snooze", "pause") and not is_cancelled:
-        has_traceback = outcome.verdict != "retry_after" and len(text) <= _LOGGED_CHARS_MAX
-        _warn("%s: the handler failed: %s", subject, outcome._text, error=outcome.error if has_traceback else None)
+    if outcome.verdict not in ("snooze", "pause") and not _is_cancelled(job, error):
         with suppress(BaseException):
             parts = traceback.format_exception(type(error), error, error.__traceback__)
             stack = "".join(each if len(each) < 1_000 else each[:1_000] + "\n" for each in parts)
             outcome._stack = stack.encode(errors="backslashreplace")[-_STACK_BYTES_MAX:].decode(errors="ignore")
     return outcome
+
+
+def _is_cancelled(job: Job, error: BaseException | None) -> bool:
+    return job.stop_reason == "cancelled" and isinstance(error, (Stopped, asyncio.CancelledError))
+
+
+def _report(subject: str, fields: dict[str, object], span: _telemetry.ProcessSpan, job: Job, outcome: Outcome) -> None:
+    """Logs a failed attempt, and marks its span. Only the first and the last are errors, so retries raise no alerts."""
+    is_counted = outcome._uses_attempt and job.stop_reason in (None, "timeout")
+    is_dead = is_counted and (outcome.verdict == "permanent" or job.is_last_attempt)
+    if not is_dead and (outcome.verdict in ("snooze", "pause") or _is_cancelled(job, outcome.error)):
+        return
+    span.error = outcome.error
+    is_error = is_dead or (is_counted and job.attempts == 0)
+    if is_error:
+        _telemetry.report_error(outcome.error, fields)
+    has_traceback = is_error or outcome.verdict != "retry_after"
+    with suppress(BaseException):  # Printing an error runs code of the application.
+        has_traceback &= len(str(outcome.error)) <= _LOGGED_CHARS_MAX
+    with suppress(BaseException):
+        _LOG.log(
+            logging.ERROR if is_error else logging.WARNING,
+            "%s: the handler failed: %s" + (" (the job becomes a dead letter)" if is_dead else ""),
+            subject,
+            outcome._text,
+            exc_info=outcome.error if has_traceback else None,
+            extra=fields,
+        )
 
 
 def _outcome_of(error: Any) -> Outcome:
@@ -245,23 +280,23 @@ def _with_usage(subject: str, job: Job, outcome: Outcome) -> Outcome:
     return outcome
 
 
-def _warn(text: str, *values: object, error: BaseException | None = None) -> None:
+def _warn(text: str, *values: object) -> None:
     with suppress(BaseException):  # Printing an error runs code of the application.
-        _LOG.warning(text, *values, exc_info=error)
+        _LOG.warning(text, *values)
 
 
-def _await(result: object, *, may_block: bool) -> object:
+def finish(result: object, *, may_block: bool) -> object:
     """Returns the result of a handler, or of the work that it has passed to a pool. Raises an error for undone work."""
     if isinstance(result, (Future, AsyncResult)):
         if not may_block:
             raise TypeError("The async handler returned the future of a pool. It must await its work.")
-        return _await(result.result() if isinstance(result, Future) else result.get(), may_block=True)
+        return finish(result.result() if isinstance(result, Future) else result.get(), may_block=True)
     if isinstance(result, (list, tuple, set)):  # As from [pool.submit(...) for ...]. The job ends with the last one.
         failures, values = [], []
         for each in result:
             try:
                 if isinstance(each, (Future, AsyncResult, Awaitable, Thread, BaseProcess, Popen, BaseException)):
-                    values.append(_await(each, may_block=may_block))
+                    values.append(finish(each, may_block=may_block))
             except BaseException as failure:
                 failures.append(failure)
         if failures:
@@ -285,6 +320,13 @@ def _await(result: object, *, may_block: bool) -> object:
         advice = _SYNCHRONOUS if may_block else "It must await its work."
         raise TypeError(f"The handler returned a {type(result).__name__} object, which has not run. {advice}")
     return result
+
+
+async def finish_async(result: object) -> object:
+    """Like `finish`, on an event loop."""
+    while inspect.isawaitable(result):
+        result = await result
+    return finish(result, may_block=False)
 
 
 def _used(job: Job) -> dict[str, int]:

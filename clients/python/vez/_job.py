@@ -24,6 +24,9 @@ if TYPE_CHECKING:
 _MESSAGES_MAX = 1_024
 _PROGRESS_BYTES_MAX = 1_024
 
+# Leaves room for the fields of `Effects.envelope`.
+_ENVELOPED_BYTES_MAX = 800
+
 StopReason = Literal["cancelled", "timeout", "lease_lost", "shutdown"]
 
 
@@ -73,6 +76,8 @@ class Effects:
 
     def __init__(self, progress: bytes, keeps_result: bool, batch: service_pb2.BatchRef | None) -> None:
         self.progress = progress
+        self.envelope: dict[str, Any] | None = None  # What a framework stores beside the handler's progress.
+        self.headers: _message.Headers | None = None
         self.keeps_result = keeps_result
         self.encode_result: Callable[[object], bytes] = partial(_message.to_json, "result")
         self.batch = batch  # The batch that the job belongs to.
@@ -83,6 +88,7 @@ class Effects:
 
     def encode(self, message: Message) -> tuple[str, service_pb2.NewMessage]:
         queue, encoded = _message.encode(message)
+        _message.add_headers(encoded, self.headers)
         if self.cell and encoded.unique_key:
             self.cell.check_stays(queue)
         return queue, encoded
@@ -99,7 +105,7 @@ class Effects:
 
     def __reduce__(self) -> tuple[object, ...]:
         """Lets a job be pickled for a process pool. What the copy adds would be lost, so it counts as ended."""
-        return Effects, (self.progress, False, None), {"has_ended": True}
+        return Effects, (self.progress, False, None), {"has_ended": True, "envelope": self.envelope}
 
 
 @dataclass
@@ -125,6 +131,7 @@ class Job:
     __slots__ = (
         "_effects",
         "_limits",
+        "_requested_tenant",
         "_signal",
         "attempts",
         "counts",
@@ -154,6 +161,7 @@ class Job:
     is_last_attempt: bool
     published_at: datetime
     used: dict[str, float]
+    _requested_tenant: str
     _signal: StopSignal
     _effects: Effects
     _limits: AttemptLimits
@@ -188,7 +196,8 @@ class Job:
     @property
     def progress(self) -> Any:
         """The last value of `set_progress`, at first from an earlier attempt. None if there is none."""
-        return _message.from_json(self._effects.progress)
+        stored = _message.from_json(self._effects.progress)
+        return stored["progress"] if self._effects.envelope else stored
 
     def set_progress(self, value: object) -> None:
         """Reports progress for ``lookup`` and for the next attempt: at most 1,024 bytes of JSON. Returns at once.
@@ -196,6 +205,9 @@ class Job:
         The client sends the latest value once a second, and when the attempt fails. The broker only stores it if the
         message has ``keep``.
         """
+        if envelope := self._effects.envelope:
+            _message.to_json("progress", value, _ENVELOPED_BYTES_MAX)
+            value = {**envelope, "progress": value}
         self._effects.progress = _message.to_json("progress", value, _PROGRESS_BYTES_MAX)
 
     @property
@@ -266,6 +278,7 @@ def job_of(delivery: service_pb2.Delivery, signal: StopSignal) -> Job:
         is_last_attempt=delivery.last_attempt,
         published_at=message.timestamps.published_at.ToDatetime(timezone.utc),
         used={},
+        _requested_tenant=message.tenant,
         _signal=signal,
         _effects=Effects(delivery.progress, delivery.keeps_result, batch),
         _limits=AttemptLimits(delivery.max_attempts, delivery.timeout_ms),

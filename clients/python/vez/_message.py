@@ -9,9 +9,9 @@ import re
 import uuid
 from collections.abc import Collection, Mapping
 from datetime import datetime, timedelta
-from typing import Any, Literal, NoReturn, TypedDict
+from typing import Any, Callable, Literal, NoReturn, Optional, TypedDict
 
-from . import _arguments, _tracing
+from . import _arguments, _telemetry
 from ._proto import service_pb2
 
 # The broker's limits.
@@ -29,6 +29,7 @@ ABSENT: Any = object()
 # Options that other job queues have.
 _HABITS = {"name", "key", "id", "job_id", "jobId", "task_id"}
 
+Headers = Callable[[], Mapping[str, Optional[str]]]
 OnConflict = Literal["fail", "skip", "replace"]
 PublishStatus = Literal["created", "duplicate", "skipped", "replaced"]
 
@@ -222,11 +223,9 @@ def encode(message: Message) -> tuple[str, service_pb2.NewMessage]:
     """Returns the queue, and a new copy of the message with the current trace."""
     if not isinstance(message, Message):
         raise _arguments.wrong_type("message", "a vez.Message(queue, payload) or come from JobType.message()", message)
-    headers = dict(message._headers)
-    _tracing.inject(headers)
-    if len(headers) > _HEADERS_MAX:
-        raise ValueError(f"headers must have at most {_HEADERS_MAX} entries, but has {len(headers)}")
-    encoded = service_pb2.NewMessage(headers=headers, **message._fields)
+    encoded = service_pb2.NewMessage(headers=message._headers, **message._fields)
+    _telemetry.inject(encoded)
+    _check_header_count(encoded)
     if message._at:
         encoded.delay_ms = _arguments.millis("at", _arguments.until("at", message._at))
     if not encoded.unique_key:
@@ -245,6 +244,20 @@ def encode_single(first: Message | str, payload: object, options: MessageOptions
     else:
         message = Message(first, payload, **options)
     return encode(message)
+
+
+def add_headers(message: service_pb2.NewMessage, headers: Headers | None) -> None:
+    """Applies the client's option ``headers``. The message's own headers take precedence."""
+    if headers is not None:
+        for key, value in _arguments.mapping("result of headers()", headers()).items():
+            if value is not None and key not in message.headers:
+                message.headers[key] = _arguments.text(f"headers()[{key!r}]", value)
+        _check_header_count(message)
+
+
+def _check_header_count(message: service_pb2.NewMessage) -> None:
+    if len(message.headers) > _HEADERS_MAX:
+        raise ValueError(f"headers must have at most {_HEADERS_MAX} entries, but has {len(message.headers)}")
 
 
 def outbox_row(queue: str, message: service_pb2.NewMessage) -> dict[str, Any]:

@@ -6,7 +6,7 @@ import asyncio
 import contextvars
 import threading
 from contextlib import suppress
-from queue import SimpleQueue
+from queue import Empty, SimpleQueue
 from typing import Callable
 
 from . import _handler, _process
@@ -44,7 +44,6 @@ class Runner:
 
 class Threads(Runner):
     def __init__(self, handler: Handler) -> None:
-        _handler.validate(handler, is_async=False)
         self._handler = handler
         self._jobs: SimpleQueue[tuple[Job, Admit, Done] | None] = _process.new_queue()
         self._count = 0
@@ -70,9 +69,31 @@ class Threads(Runner):
             del work, job, admit  # An idle thread would keep the payload.
 
 
+class CallingThread(Runner):
+    """For tests, whose database transaction belongs to their thread."""
+
+    def __init__(self, handler: Handler) -> None:
+        self._handler = handler
+        self._jobs: SimpleQueue[tuple[Job, Admit, Done]] = _process.new_queue()
+
+    def start(self, job: Job, admit: Admit, done: Done) -> None:
+        self._jobs.put((job, admit, done))
+
+    def run_next(self, seconds: float) -> None:
+        """Runs a job if one arrives in time."""
+        try:
+            job, admit, done = self._jobs.get(timeout=seconds)
+        except Empty:
+            return
+        if admit():
+            outcome = _handler.run(self._handler, job)
+            done(outcome)
+            if isinstance(outcome.error, KeyboardInterrupt):
+                raise outcome.error
+
+
 class Tasks(Runner):
     def __init__(self, handler: Handler) -> None:
-        _handler.validate(handler, is_async=True)
         self._handler = handler
         self._loop = asyncio.get_running_loop()
         self._context = contextvars.copy_context()  # Each task gets a copy.

@@ -15,7 +15,7 @@ import uuid
 from collections.abc import Iterator
 from contextlib import contextmanager
 from dataclasses import dataclass, replace
-from typing import Any
+from typing import Any, Callable
 
 from . import _handler, _message, _route
 from ._async import AsyncClient
@@ -24,12 +24,14 @@ from ._handler import Handler, Outcome
 from ._job import Job, Permanent, StopReason, StopSignal, job_of
 from ._message import Message
 from ._proto import service_pb2
+from ._runners import CallingThread
 from ._status import Counts
 
 __all__ = ["Broker", "Outcome", "broker", "job", "run", "run_async"]
 
 _START_SECONDS = 60
 _DRAIN_SECONDS = 60
+_POLL_SECONDS = 0.01
 
 
 def job(
@@ -55,7 +57,8 @@ def job(
 def _delivered(queue: str, sent: service_pb2.NewMessage, tenant: str, lane: str, signal: StopSignal) -> Job:
     delivery = service_pb2.Delivery(keeps_result=sent.keep_ms > 0)
     message = delivery.message
-    message.id, message.tenant, message.payload = str(uuid.uuid4()), sent.tenant or tenant, sent.payload
+    message.id, message.tenant, message.payload = str(uuid.uuid4()), sent.tenant, sent.payload
+    message.metadata.tenant = tenant
     message.metadata.queue, message.metadata.lane = queue, sent.lane if sent.HasField("lane") else lane
     message.type, delivery.unique_key = sent.type, message.id if sent.id_as_key else sent.unique_key
     message.headers.update(sent.headers)
@@ -192,9 +195,10 @@ class Broker:
     def drain(self, queue: str, handler: Handler) -> int:
         """Processes the jobs of a queue one after the other until none can start now, and returns their number.
 
-        It does not wait for delays, retries, rates or pauses. An ``async def`` handler runs on a new event loop: in an
-        async test, use `drain_async`. Raises RuntimeError if the queue does not exist, or has work after a minute.
-        Also raises an AssertionError of the handler. Any other error only fails its job.
+        It does not wait for delays, retries, rates or pauses. The handler runs on the calling thread, so it shares the
+        test's database transaction. An ``async def`` handler runs on a new event loop: in an async test, use
+        `drain_async`. Raises RuntimeError if the queue does not exist, or has work after a minute. Also raises an
+        AssertionError of the handler. Any other error only fails its job.
         """
         if _handler.is_coroutine_function(handler):
             return asyncio.run(self.drain_async(queue, handler))
@@ -207,8 +211,14 @@ class Broker:
                 return handler(job)
 
         with Client(self.address, api_key="", shutdown_timeout=1) as client:
-            client.consume(queue, count)
-            self._await_idle(queue)
+            runner = CallingThread(count)
+            consumer = client._consume(queue, count, lambda _: runner, 1)
+            try:
+                self._await_idle(queue, runner.run_next)
+            finally:
+                consumer.stop()
+                while not consumer._ended.done():  # A last job may have arrived.
+                    runner.run_next(_POLL_SECONDS)
         return jobs.result()
 
     async def drain_async(self, queue: str, handler: Handler) -> int:
@@ -227,12 +237,12 @@ class Broker:
             await asyncio.to_thread(self._await_idle, queue)
         return jobs.result()
 
-    def _await_idle(self, queue: str) -> None:
+    def _await_idle(self, queue: str, wait: Callable[[float], None] = time.sleep) -> None:
         deadline = time.monotonic() + _DRAIN_SECONDS
         while int(self._explain(queue).get("workersWanted", 0)):
             if time.monotonic() > deadline:
                 raise RuntimeError(f"Queue {queue} still has work after {_DRAIN_SECONDS} s")
-            time.sleep(0.01)
+            wait(_POLL_SECONDS)
 
     def _explain(self, queue: str) -> Any:
         body, headers = json.dumps({"queue": queue}).encode(), {"Content-Type": "application/json"}

@@ -1,0 +1,153 @@
+"""Reports to OpenTelemetry and Sentry, if the application uses them. See docs/observability.md."""
+
+from __future__ import annotations
+
+import itertools
+import sys
+import time
+from collections.abc import Sequence
+from concurrent.futures import Future
+from contextlib import suppress
+from typing import TYPE_CHECKING, Any, Callable
+
+from ._proto import service_pb2
+
+if TYPE_CHECKING:
+    from ._job import Job
+    from ._message import Published
+
+try:
+    from opentelemetry import context, metrics, propagate, trace
+except ImportError:
+    _IS_INSTALLED = False
+else:
+    _IS_INSTALLED = True
+    # These are proxies until the application configures an SDK.
+    _TRACER = trace.get_tracer("vez")
+    _create = metrics.get_meter("vez").create_histogram
+    _METRIC = ("messaging.process.duration", "s", "Duration of a job attempt")
+    _BUCKETS = (0.005, 0.01, 0.025, 0.05, 0.075, 0.1, 0.25, 0.5, 0.75, 1, 2.5, 5, 7.5, 10)
+    try:
+        _DURATION = _create(*_METRIC, explicit_bucket_boundaries_advisory=_BUCKETS)
+    except TypeError:  # Before version 1.30.
+        _DURATION = _create(*_METRIC)
+
+# Producers choose the types, and the SDK keeps a time series for each.
+_METERED_TYPES_MAX = 1_000
+_metered_types: set[str] = set()
+
+
+def report_error(error: BaseException | None, fields: dict[str, object]) -> None:
+    """Sends an error to Sentry, whose SDK ignores logs by default since version 3.
+
+    Call it before the error is logged, because Sentry keeps only the first report of an exception.
+    """
+    if sentry := sys.modules.get("sentry_sdk"):
+        with suppress(BaseException):  # Printing an error runs code of the application.
+            sentry.capture_exception(error, tags={name: str(value) for name, value in fields.items() if value})
+
+
+def inject(message: service_pb2.NewMessage, parent: context.Context | None = None) -> None:
+    """Adds the trace headers, such as ``traceparent``. A schedule gets none: its runs would form one endless trace."""
+    if _IS_INSTALLED and not message.HasField("repeat"):
+        propagate.inject(message.headers, parent)
+
+
+def trace_send(
+    messages: list[tuple[str, service_pb2.NewMessage]], send: Callable[[], Sequence[Future[Published]]]
+) -> Sequence[Future[Published]]:
+    """Calls `send` in a span that ends when all messages are answered."""
+    if not messages or not _is_tracing():
+        return send()
+    columns = zip(*((queue, each.type, each.tenant) for queue, each in messages))
+    queue, job_type, tenant = (values[0] if len(set(values)) == 1 else "" for values in columns)
+    attributes = _attributes("send", queue, job_type, tenant)
+    if len(messages) > 1:
+        attributes["messaging.batch.message_count"] = len(messages)
+    span = _TRACER.start_span(f"send {queue}".strip(), kind=trace.SpanKind.PRODUCER, attributes=attributes)
+    answered = itertools.count(1)
+
+    def on_answer(outcome: Future[Published]) -> None:
+        if next(answered) == len(messages):
+            # The subclass's method would count the error as retrieved by the application.
+            error = next(filter(None, map(Future.exception, outcomes)), None)
+            if error is None and len(messages) == 1:
+                span.set_attribute("messaging.message.id", outcome.result().id)
+            _end(span, error)
+
+    try:
+        for _, message in messages:
+            inject(message, trace.set_span_in_context(span))
+        outcomes = send()
+    except BaseException as error:
+        _end(span, error)
+        raise
+    for each in outcomes:
+        each.add_done_callback(on_answer)
+    return outcomes
+
+
+class ProcessSpan:
+    """Measures an attempt in a ``with`` block, which continues the message's trace. Set `error` if it has failed."""
+
+    error: BaseException | None = None
+    _span: trace.Span | None = None
+    _token: Any = None
+
+    def __init__(self, job: Job) -> None:
+        self._job = job
+
+    def __enter__(self) -> ProcessSpan:
+        if _IS_INSTALLED:
+            with suppress(Exception):  # A faulty propagator or exporter must not end a worker.
+                self._start(self._job)
+        return self
+
+    def _start(self, job: Job) -> None:
+        if len(_metered_types) < _METERED_TYPES_MAX:
+            _metered_types.add(job.type)
+        self._labels = _attributes("process", job.queue, job.type if job.type in _metered_types else "_OTHER", "")
+        self._started = time.monotonic()
+        current = propagate.extract(job.headers)
+        if _is_tracing():
+            attributes = _attributes("process", job.queue, job.type, job.tenant)
+            attributes.update({"messaging.message.id": job.id, "messaging.vez.attempt": job.attempts + 1})
+            self._span = _TRACER.start_span(f"process {job.queue}", current, trace.SpanKind.CONSUMER, attributes)
+            current = trace.set_span_in_context(self._span, current)
+        self._token = context.attach(current)
+
+    def __exit__(self, *_: object) -> None:
+        if self._token is None:
+            return
+        context.detach(self._token)
+        if self.error is not None:
+            self._labels["error.type"] = type(self.error).__qualname__
+        with suppress(Exception):
+            _DURATION.record(time.monotonic() - self._started, self._labels)
+            if self._span:
+                _end(self._span, self.error)
+
+
+def _is_tracing() -> bool:
+    return _IS_INSTALLED and not isinstance(trace.get_tracer_provider(), trace.ProxyTracerProvider)
+
+
+def _attributes(operation: str, queue: str, job_type: str, tenant: str) -> dict[str, Any]:
+    attributes = {
+        "messaging.system": "vez",
+        "messaging.operation.name": operation,
+        "messaging.operation.type": operation,
+        "messaging.destination.name": queue,
+        "messaging.vez.job.type": job_type,
+        "messaging.vez.tenant": tenant,
+    }
+    return {name: value for name, value in attributes.items() if value}
+
+
+def _end(span: trace.Span, error: BaseException | None) -> None:
+    if error is not None:
+        span.set_attribute("error.type", type(error).__qualname__)
+        span.set_status(trace.StatusCode.ERROR)
+        with suppress(BaseException):  # Printing an error runs code of the application.
+            span.record_exception(error)
+    span.end()
