@@ -173,7 +173,16 @@ export class Message {
    * Returns the values to insert into the table `vez_outbox`, by column (see docs/outbox.md). The options include the
    * current trace. Insert the row at once, because a delay counts from the insert.
    */
-  outboxRow(): { queue: string; tenant: string; type: string; payload: Buffer; options: Buffer };
+  outboxRow(): OutboxRow;
+}
+
+/** The columns of `vez_outbox` that an application fills. `tenant` and `type` may be empty. */
+export interface OutboxRow {
+  queue: string;
+  tenant: string;
+  type: string;
+  payload: Buffer;
+  options: Buffer;
 }
 
 /** A synchronous Standard Schema (https://standardschema.dev), such as one from Zod, Valibot or ArkType. */
@@ -424,6 +433,12 @@ export interface Job<T = unknown> {
 export type Handler<T = unknown> = (job: Job<T>) => unknown;
 
 /**
+ * Runs around a handler. `next` resolves to the handler's result, or rejects with its error. A middleware must call it
+ * once, or throw an error such as a verdict. It cannot change the result or suppress a failure.
+ */
+export type Middleware = (job: Job, next: () => Promise<unknown>) => unknown;
+
+/**
  * The duration of a verdict: amounts with their units, the Date at which it ends, or the text of the HTTP header
  * `Retry-After`. Anything else, such as a bare number or a missing header, causes a TypeError, so that the job is
  * retried with a backoff. A negative duration counts as 0, and one of more than 7 days as 7 days.
@@ -519,8 +534,20 @@ export interface ClientOptions {
    */
   idempotent?: boolean;
 
-  /** Receives warnings, such as failed handlers, lost leases and outages; `console` by default. */
-  logger?: { warn(message: string): unknown };
+  /**
+   * Receives job failures and warnings; `console` by default. Without `error`, everything goes to `warn`. A job's fields
+   * go to `child`, as in pino and winston, or else into a second argument.
+   */
+  logger?: { warn(message: string): unknown; error?(message: string): unknown };
+
+  /** Runs around each handler. The first is the outermost. */
+  middleware?: readonly Middleware[];
+
+  /**
+   * Returns headers for each published message, such as a request ID. It runs in the caller's context. Undefined values
+   * are omitted, and the message's own headers take precedence.
+   */
+  headers?: () => Record<string, string | undefined>;
 
   /** How operators see this worker, 1 to 128 bytes; `host:pid` by default. */
   workerName?: string;
@@ -661,6 +688,9 @@ export class Client {
    * them, for example with `pipeline`. It fails if a message is not accepted.
    */
   writable(): Writable;
+
+  /** Like `message.outboxRow()`, but adds this client's `headers`. It does not connect. */
+  outboxRow(message: Message): OutboxRow;
 
   /**
    * Calls a handler for each message of a queue, until the consumer is stopped.

@@ -3,16 +3,15 @@
 
 const { isHarmless } = require('./errors.js');
 const { finished } = require('./finished.js');
-const { encode, messageOf, within } = require('./message.js');
+const { addHeaders, encode, messageOf, within } = require('./message.js');
+const { inject } = require('./telemetry.js');
 
 // With more unanswered members than this, a producer that awaits `publish` waits.
 const UNANSWERED_MAX = 2_048;
 
-/** Publishes the follow-up, lets `fill` publish the members, and closes or cancels the batch. */
-const runBatch = async (cell, queue, followUp, fill) => {
+/** Lets `fill` publish the members for a published follow-up, and closes or cancels the batch. */
+const runBatch = async (cell, queue, tenant, published, fill) => {
   const { publisher, warn } = cell;
-  const { tenant } = followUp;
-  const published = await publisher.publish(queue, followUp);
   const isSkipped = published.status === 'skipped'; // The ID is then that of another producer's batch.
   const reference = { queue, uniqueKey: published.uniqueKey, messageId: published.id };
   const unanswered = new Set();
@@ -36,6 +35,8 @@ const runBatch = async (cell, queue, followUp, fill) => {
     if (isSkipped) {
       return Promise.resolve();
     }
+    addHeaders(member, cell.headers);
+    inject(member);
     const answered = publisher
       .publish(message.queue, member, owner)
       .then(

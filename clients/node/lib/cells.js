@@ -85,7 +85,7 @@ class Cells {
     const { addresses, pins, consumed } = parse(address);
     const names = [...addresses.keys()];
     this.all = names.map((name) => {
-      const warnOfCell = (text) => warn(`Cell ${name}: ${text}`);
+      const warnOfCell = (text, failure) => warn(`Cell ${name}: ${text}`, failure);
       const parts = connect(
         addresses.get(name),
         apiKeyOf(apiKey, name, names),

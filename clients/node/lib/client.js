@@ -7,13 +7,15 @@ const { version } = require('../package.json');
 const { runBatch } = require('./batch.js');
 const { Cells } = require('./cells.js');
 const { Nodes } = require('./connection.js');
-const { Consumer, combine, unlessCalledByJob } = require('./consumer.js');
+const { Consumer, combine, handle, unlessCalledByJob } = require('./consumer.js');
 const { OUTCOME_UNKNOWN, VezError, invalidResponse, isHarmless, warnerOf } = require('./errors.js');
 const { fromJson } = require('./job.js');
-const { encode, encodeFollowUp, messageOf } = require('./message.js');
+const { addHeaders, encode, encodeFollowUp, messageOf, outboxRow } = require('./message.js');
+const { checkMiddleware, withMiddleware } = require('./middleware.js');
 const { Publisher } = require('./publisher.js');
 const { foreignTypes } = require('./route.js');
 const settingsOf = require('./settings.js');
+const { traceSend } = require('./telemetry.js');
 const validate = require('./validate.js');
 
 // Node.js fires longer timers at once.
@@ -118,6 +120,8 @@ class MessageStream extends Writable {
 
 class Client {
   #cells;
+  #middleware;
+  #headers;
   #shutdownTimeoutMs;
   #warn;
   #worker;
@@ -131,20 +135,24 @@ class Client {
 
   constructor(options = {}, ...rest) {
     validate.noMore('new Client(options)', rest);
-    const { address, apiKey, tls, timeoutMs, shutdownTimeoutMs, idempotent, logger, workerName } = validate.options(
-      'options',
-      options,
-      {
-        address: process.env.VEZ_ADDR || 'http://localhost:5555',
-        apiKey: process.env.VEZ_API_KEY ?? '',
-        tls: {},
-        timeoutMs: 30_000,
-        shutdownTimeoutMs: 20_000,
-        idempotent: true,
-        logger: console,
-        workerName: `${hostname().slice(0, 100)}:${process.pid}`,
-      },
-    );
+    const given = validate.options('options', options, {
+      address: process.env.VEZ_ADDR || 'http://localhost:5555',
+      apiKey: process.env.VEZ_API_KEY ?? '',
+      tls: {},
+      timeoutMs: 30_000,
+      shutdownTimeoutMs: 20_000,
+      idempotent: true,
+      logger: console,
+      middleware: [],
+      headers: undefined,
+      workerName: `${hostname().slice(0, 100)}:${process.pid}`,
+    });
+    const { address, apiKey, tls, timeoutMs, shutdownTimeoutMs, idempotent, logger, workerName, headers } = given;
+    if (headers !== undefined && typeof headers !== 'function') {
+      validate.fail('headers', 'a function that returns an object', headers);
+    }
+    this.#headers = headers;
+    this.#middleware = checkMiddleware(given.middleware);
     validate.boolean('idempotent', idempotent);
     if (typeof logger?.warn !== 'function') {
       validate.fail('logger', 'an object with a warn method', logger);
@@ -157,7 +165,7 @@ class Client {
       // If only some cells use TLS, the option is for them.
       const isPlain = addresses !== address && addresses.startsWith('http://') && address.includes('https://');
       const nodes = new Nodes(addresses, key, isPlain ? {} : tls, warn);
-      return { nodes, publisher: new Publisher(nodes, callMs, idempotent, warn, name) };
+      return { nodes, headers, publisher: new Publisher(nodes, callMs, idempotent, warn, name) };
     });
   }
 
@@ -200,7 +208,15 @@ class Client {
   }
 
   #publish(queue, message) {
-    return this.#cells.of(queue, message.tenant).publisher.publish(queue, message);
+    return this.#send([[queue, message]])[0];
+  }
+
+  /** Takes pairs of a queue and a vez.v1.NewMessage, and returns a promise for each. */
+  #send(pairs) {
+    pairs.forEach(([, message]) => addHeaders(message, this.#headers));
+    return traceSend(pairs, (queue, message) =>
+      this.#cells.of(queue, message.tenant).publisher.publish(queue, message),
+    );
   }
 
   async publish(...args) {
@@ -213,8 +229,11 @@ class Client {
       validate.fail('messages', 'an array of Messages', messages);
     }
     validate.noMore('publishAll(messages)', rest);
-    const encoded = Array.from(messages, (message) => encode(message));
-    return Promise.all(encoded.map((each, index) => this.#publish(messages[index].queue, each)));
+    return Promise.all(this.#send(Array.from(messages, (message) => [message?.queue, encode(message)])));
+  }
+
+  outboxRow(message) {
+    return outboxRow(message, this.#headers);
   }
 
   writable(...rest) {
@@ -225,7 +244,9 @@ class Client {
   async batch(message, fill, options, ...rest) {
     const followUp = encodeFollowUp(message, options);
     validate.noMore('batch(followUp, fill, options)', rest);
-    return runBatch(this.#cells.of(message.queue, followUp.tenant), message.queue, followUp, validate.fill(fill));
+    validate.fill(fill);
+    const published = await this.#publish(message.queue, followUp);
+    return runBatch(this.#cells.of(message.queue, followUp.tenant), message.queue, followUp.tenant, published, fill);
   }
 
   async lookup(...args) {
@@ -292,14 +313,9 @@ class Client {
         `Queue ${queue}: job type ${type.name} belongs to queue ${type.queue}. Consume that queue to run its jobs`,
       );
     }
+    const run = withMiddleware(this.#middleware, (job, effects) => handle(handler, job, effects));
     const consumers = this.#cells.divide(concurrency).map(([cell, part]) => {
-      const consumer = new Consumer(
-        cell,
-        queue,
-        handler,
-        { ...this.#worker, concurrency: part },
-        this.#shutdownTimeoutMs,
-      );
+      const consumer = new Consumer(cell, queue, run, { ...this.#worker, concurrency: part }, this.#shutdownTimeoutMs);
       this.#consumers.add(consumer);
       this.#watch(consumer);
       return consumer;

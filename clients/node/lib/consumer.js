@@ -10,7 +10,7 @@ const { describe, invalidResponse, isHarmless, ofFailure } = require('./errors.j
 const { finished } = require('./finished.js');
 const { Effects, Stopped, jobOf, verdictOf } = require('./job.js');
 const { root } = require('./protocol.js');
-const { extracted } = require('./tracing.js');
+const { traceProcess } = require('./telemetry.js');
 const validate = require('./validate.js');
 
 // Codes with which a subscription ends if a retry cannot succeed.
@@ -116,6 +116,7 @@ class Work {
   isGivenUp = false; // whether the message was settled while the handler still ran
   #stop = new AbortController();
   #isTimed;
+  #isLastAttempt;
   #startedAt = performance.now();
   #workedMs = 0;
   #progress; // what the broker has, or was last sent
@@ -128,6 +129,15 @@ class Work {
     this.attempt = new Attempt(delivery, warn);
     this.effects = new Effects(delivery, cell);
     this.job = jobOf(delivery, this.#stop, this.effects, this.attempt);
+    const { queue, tenant, attempts } = this.job;
+    this.logFields = {
+      vez_queue: queue,
+      vez_type: this.type,
+      vez_tenant: tenant,
+      vez_id: this.id,
+      vez_attempt: attempts + 1,
+    };
+    this.#isLastAttempt = delivery.lastAttempt;
     this.#progress = this.effects.progress;
     this.#isTimed = delivery.timed;
     this.lease(delivery);
@@ -136,6 +146,13 @@ class Work {
   /** Identifies the message in the log. */
   get label() {
     return this.type ? `${this.id} [${this.type}]` : this.id;
+  }
+
+  /** Returns how to log a failure. Only the first and the last are errors, so retries raise no alerts. */
+  classify({ verdict, limit } = {}) {
+    const isCounted = verdict !== 'snooze' && !limit && [undefined, 'timeout'].includes(this.stopReason);
+    const isDead = isCounted && (verdict === 'permanent' || this.#isLastAttempt || this.attempt.remaining <= 1);
+    return { isDead, isError: isDead || (isCounted && this.logFields.vez_attempt === 1), fields: this.logFields };
   }
 
   /** Works under this lease from now on. */
@@ -243,7 +260,7 @@ class Work {
 class Consumer {
   #cell;
   #queue;
-  #handler;
+  #run; // Calls the middleware and the handler.
   #worker;
   #concurrency;
   #requestBytesMax = SAFE_REQUEST_BYTES; // Until the broker has stated its limit.
@@ -263,10 +280,10 @@ class Consumer {
   #stopAt = Infinity; // When running handlers get the stop signal.
   #endAt = Infinity; // When settlements that are not answered are given up.
 
-  constructor(cell, queue, handler, worker, shutdownTimeoutMs) {
+  constructor(cell, queue, run, worker, shutdownTimeoutMs) {
     this.#cell = cell;
     this.#queue = queue;
-    this.#handler = handler;
+    this.#run = run;
     this.#worker = worker;
     this.#concurrency = worker.concurrency;
     this.#shutdownTimeoutMs = shutdownTimeoutMs;
@@ -310,7 +327,7 @@ class Consumer {
     return [...sent.map(({ work }) => work), ...this.#failed, ...this.#settled];
   }
 
-  #warn = (text) => this.#cell.warn(`Queue ${this.#queue}: ${text}`);
+  #warn = (text, failure) => this.#cell.warn(`Queue ${this.#queue}: ${text}`, failure);
 
   /**
    * Calls the handler if the lease is known to be valid. Otherwise, waits for an extension to confirm the lease, and
@@ -342,14 +359,16 @@ class Consumer {
   }
 
   async #work(work) {
-    const call = () => extracted(work.job.headers, () => handle(this.#handler, work.job, work.effects));
-    let error;
+    let error = 'OpenTelemetry failed before the job started';
     let done;
-    try {
-      ({ done } = await caller.run({ consumer: this, work }, call));
-    } catch (thrown) {
-      error = this.#failure(work, thrown);
-    }
+    await traceProcess(work.job, async (onFailure) => {
+      try {
+        ({ done } = await caller.run({ consumer: this, work }, this.#run, work.job, work.effects));
+        error = undefined;
+      } catch (thrown) {
+        error = this.#failure(work, thrown, onFailure);
+      }
+    }).catch((thrown) => this.#warn(`cannot trace message ${work.label}: ${describe(thrown, ERROR_CHARS)}`));
     if (work.isGivenUp) {
       this.#strays--;
       this.#send();
@@ -372,7 +391,7 @@ class Consumer {
   }
 
   /** Logs what a handler has thrown, notes its verdict, and returns the text for the broker. */
-  #failure(work, thrown) {
+  #failure(work, thrown, onFailure) {
     const verdict = verdictOf(thrown);
     const stopped = work.stopReason ? `stopped (${work.stopReason}): ` : '';
     if (verdict?.durationMs > VERDICT_MS_MAX) {
@@ -382,8 +401,12 @@ class Consumer {
     }
     const isCancelled = work.stopReason === 'cancelled' && types.isNativeError(thrown) && thrown.name === 'AbortError';
     const isFailure = !['snooze', 'pause'].includes(verdict?.verdict) && !isCancelled;
-    if (isFailure) {
-      this.#warn(`the handler failed for message ${work.label}: ${stopped}${describe(thrown, LOGGED_CHARS, !verdict)}`);
+    const { isDead, isError, fields } = work.classify(verdict);
+    if (isFailure || isDead) {
+      const subject = work.label + (isDead ? ', which becomes a dead letter' : '');
+      const text = stopped + describe(thrown, LOGGED_CHARS, isError || !verdict);
+      this.#warn(`the handler failed for message ${subject}: ${text}`, { isError, fields, thrown });
+      onFailure(thrown);
     }
     if (!work.isGivenUp) {
       work.verdict = verdict;
@@ -406,6 +429,7 @@ class Consumer {
     this.#warn(
       `the handler of message ${work.label} ignores the stop signal (${work.stopReason}) and may overlap with the next ` +
         'delivery. Pass job.stop to every call you await',
+      work.classify(),
     );
     // After a lost lease, the broker accepts a late ack if nobody else has the job.
     if (work.stopReason !== 'lease_lost') {
@@ -437,7 +461,7 @@ class Consumer {
   /** Dead-letters a job whose ack cannot be applied, because a retry would repeat its work. */
   #reject(work, why) {
     const error = `cannot publish the job's messages or store its result: ${why}`;
-    this.#warn(`message ${work.label} failed: ${error}`);
+    this.#warn(`message ${work.label} failed: ${error}`, { isError: true, fields: work.logFields });
     this.#acked.delete(work.id);
     if (!this.#running.has(work.id)) {
       this.#running.set(work.id, work);

@@ -75,10 +75,22 @@ const describe = (thrown, charsMax, withStack = false) => {
   }
 };
 
-/** Returns a function that logs a warning. A logger that throws must not end a consumer. */
-const warnerOf = (logger) => (text) => {
+/**
+ * Returns a function that logs a warning, or with `{ isError, fields, thrown }` a job's failure. A logger that throws
+ * must not end a consumer.
+ */
+const warnerOf = (logger) => (text, failure) => {
   try {
-    logger.warn(`vez: ${text}`);
+    const level = failure?.isError && logger.error ? 'error' : 'warn';
+    if (!failure) {
+      logger.warn(`vez: ${text}`);
+    } else if (logger.child) {
+      // pino and winston disagree on the position of fields, but both have child loggers.
+      logger.child({ ...failure.fields, err: failure.thrown })[level](`vez: ${text}`);
+    } else {
+      // The console treats the text as a format string.
+      logger[level](`vez: ${logger === console ? text.replaceAll('%', '%%') : text}`, failure.fields);
+    }
   } catch {
     console.warn(`vez: ${text}`);
   }

@@ -4,8 +4,8 @@
 const { types } = require('node:util');
 const { ATTEMPT, PERMANENT } = require('./attempt.js');
 const { finished } = require('./finished.js');
-const { encode, encodeFollowUp, messageOf, within } = require('./message.js');
-const { inject } = require('./tracing.js');
+const { addHeaders, encode, encodeFollowUp, messageOf, within } = require('./message.js');
+const { inject } = require('./telemetry.js');
 const validate = require('./validate.js');
 
 const { show } = validate;
@@ -155,10 +155,12 @@ class Effects {
   filling = new Set(); // The promises of `job.batch` that are pending.
   hasEnded = false;
   #count = 0;
+  #headers;
   #cell; // Only if the job has no tenant, so that its messages may belong to other cells.
 
   constructor({ message, progress, keepsResult, batch }, cell) {
     this.#cell = message.tenant ? undefined : cell;
+    this.#headers = cell?.headers;
     this.progress = progress;
     this.keepsResult = keepsResult;
     this.batch = batch ?? undefined; // The batch that the job belongs to.
@@ -172,7 +174,8 @@ class Effects {
     if (++this.#count > MESSAGES_MAX) {
       throw new RangeError(`A job can publish at most ${MESSAGES_MAX} messages. Publish the rest from a follow-on job`);
     }
-    inject(message.headers);
+    addHeaders(message, this.#headers);
+    inject(message);
     if (this.publish.at(-1)?.queue !== queue) {
       this.publish.push({ queue, messages: [] });
     }

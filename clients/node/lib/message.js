@@ -4,7 +4,7 @@
 const { randomUUID } = require('node:crypto');
 const { types } = require('node:util');
 const { root } = require('./protocol.js');
-const { inject } = require('./tracing.js');
+const { inject } = require('./telemetry.js');
 const validate = require('./validate.js');
 
 const { DURATION_MS_MAX, USED_MAX, fail, identifier, isBinary, json, number, optional, record, unicode } = validate;
@@ -165,10 +165,7 @@ class Message {
   }
 
   outboxRow() {
-    const { tenant, type = '', payload, ...options } = encode(this);
-    inject(options.headers);
-    const encoded = Buffer.from(NewMessage.encode(options).finish());
-    return { queue: this.queue, tenant, type, payload: Buffer.from(payload), options: encoded };
+    return outboxRow(this);
   }
 
   /** Otherwise, `publish(queue, message)` would silently lose the payload. */
@@ -198,6 +195,26 @@ const encode = (message, isFollowUp = false) => {
     throw new TypeError("A Message is required. Use a job type's message(payload), or new Message(queue, payload)");
   }
   return message[ENCODE](isFollowUp);
+};
+
+/** Applies the client's option `headers` to a vez.v1.NewMessage, whose own headers take precedence. */
+const addHeaders = (message, headers) => {
+  if (headers) {
+    const given = record('headers()', headers(), HEADERS_MAX, (field, value) =>
+      value === undefined ? value : unicode(field, value),
+    );
+    const defined = Object.fromEntries(Object.entries(given).filter(([, value]) => value !== undefined));
+    message.headers = record('headers', { ...defined, ...message.headers }, HEADERS_MAX, unicode);
+  }
+};
+
+/** Returns the columns of vez_outbox for a Message, with a client's option `headers`, if any. */
+const outboxRow = (message, headers) => {
+  const { tenant, type = '', payload, ...options } = encode(message);
+  addHeaders(options, headers);
+  inject(options);
+  const encoded = Buffer.from(NewMessage.encode(options).finish());
+  return { queue: message.queue, tenant, type, payload: Buffer.from(payload), options: encoded };
 };
 
 /** Returns the Message for the arguments of `publish`: a message, or a queue, a payload and options. */
@@ -243,10 +260,12 @@ module.exports = {
   Message,
   ON_CONFLICT,
   OPTIONS,
+  addHeaders,
   checkOptions,
   encode,
   encodeFollowUp,
   labelAsJson,
   messageOf,
+  outboxRow,
   within,
 };

@@ -6,7 +6,6 @@ const { setTimeout: sleep } = require('node:timers/promises');
 const { Backoff, REJECTED, SAFE_REQUEST_BYTES, takeBatch } = require('./connection.js');
 const { OUTCOME_UNKNOWN, VezError, invalidResponse, ofFailure } = require('./errors.js');
 const { root } = require('./protocol.js');
-const { inject } = require('./tracing.js');
 
 // Small enough that the broker can process a batch while the next one is collected.
 const BATCH_BYTES = 256 * 1024;
@@ -366,7 +365,6 @@ class Publisher {
   /** owner: for a member, `{ id, hasFailed() }` of its batch. */
   publish(queue, message, owner) {
     const key = owner ? `${owner.id} ${queue}` : queue;
-    inject(message.headers);
     return this.#track(() => {
       if (!this.#outboxes.has(key)) {
         const outbox = new Outbox(this.#nodes, queue, {

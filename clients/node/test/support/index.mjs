@@ -74,8 +74,9 @@ export const take = async (queue, count) => {
 
 /** Collects what clients in this process log. Returns a function that returns it. */
 export const logOf = (t) => {
-  const { mock } = t.mock.method(console, 'warn', () => {});
-  return () => mock.calls.map((each) => each.arguments[0]).join('\n');
+  const lines = [];
+  ['warn', 'error'].forEach((level) => t.mock.method(console, level, (text) => void lines.push(text)));
+  return () => lines.join('\n');
 };
 
 /** Starts Node.js. The result has the output so far, and `status`, a promise. */

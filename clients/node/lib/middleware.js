@@ -1,0 +1,40 @@
+// Runs middleware around a handler. Middleware can turn a success into a failure, but never the reverse.
+'use strict';
+
+const { finished } = require('./finished.js');
+const validate = require('./validate.js');
+
+/** Returns a copy of the client's option. */
+const checkMiddleware = (middleware) =>
+  Array.isArray(middleware) && middleware.every((each) => typeof each === 'function' && each.length <= 2)
+    ? [...middleware]
+    : validate.fail('middleware', 'an array of functions that take (job, next)', middleware);
+
+const around = (inner, middleware) => async (job, effects) => {
+  let outcome;
+  let hasReturned = false;
+  const next = () => {
+    if (outcome || hasReturned) {
+      throw new Error('A middleware can call next() only once, and only before it returns');
+    }
+    outcome = inner(job, effects);
+    const result = outcome.then((handled) => handled.result);
+    result.catch(() => {}); // The middleware may not await it.
+    return result;
+  };
+  try {
+    await finished(middleware(job, next));
+  } finally {
+    hasReturned = true;
+    await outcome?.catch(() => {});
+  }
+  if (!outcome) {
+    throw new Error('A middleware returned without calling next(). To postpone or reject a job, throw a verdict');
+  }
+  return outcome;
+};
+
+/** Wraps `run(job, effects)`, which resolves to `{ result, done }`. The first middleware is the outermost. */
+const withMiddleware = (middleware, run) => middleware.reduceRight(around, run);
+
+module.exports = { checkMiddleware, withMiddleware };

@@ -1,0 +1,145 @@
+import assert from 'node:assert/strict';
+import { readFile } from 'node:fs/promises';
+import { test } from 'node:test';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { SpanKind, SpanStatusCode, context, metrics, propagation, trace } from '@opentelemetry/api';
+import { AsyncLocalStorageContextManager } from '@opentelemetry/context-async-hooks';
+import { W3CTraceContextPropagator } from '@opentelemetry/core';
+import { InMemoryMetricExporter, MeterProvider, PeriodicExportingMetricReader } from '@opentelemetry/sdk-metrics';
+import { BasicTracerProvider, InMemorySpanExporter, SimpleSpanProcessor } from '@opentelemetry/sdk-trace-base';
+import { Client, Message, Permanent } from 'vez-client';
+import { root } from '../lib/protocol.js';
+import { PACKAGE, clientOf, createQueue, logOf, node, take, until } from './support/index.mjs';
+
+const outcomeOf = async (client, queue, payload, options) =>
+  client.lookup(await client.publish(queue, payload, { keepMs: 60_000, ...options }), { waitMs: 30_000 });
+
+const fail = () => {
+  throw new RangeError('broken');
+};
+
+for (const [name, middleware, succeeds, error] of [
+  ['cannot skip the handler', () => {}, true, /without calling next/],
+  ['cannot change the result', (job, next) => next().then(() => 'other'), true],
+  ['cannot swallow an error', (job, next) => next().catch(() => {}), false, /broken/],
+  ['need not await a success', (job, next) => void next(), true],
+  ['need not await a failure', (job, next) => void next(), false, /broken/],
+  ['cannot repeat the handler', (job, next) => next().then(next), true, /only once/],
+  [
+    'can throw a verdict',
+    (job, next) => next().catch(() => Promise.reject(new Permanent('no'))),
+    false,
+    /Permanent: no/,
+  ],
+]) {
+  test(`middleware ${name}`, async (t) => {
+    logOf(t);
+    const queue = await createQueue({ maxAttempts: 1 });
+    const outer = t.mock.fn((job, next) => next());
+    const client = clientOf(t, { middleware: [outer, middleware] });
+    client.consume(queue, () => sleep(20).then(succeeds ? () => 'result' : fail));
+    const status = await outcomeOf(client, queue, '');
+    assert.deepEqual([status.state, status.result], error ? ['DEAD', undefined] : ['SUCCEEDED', 'result']);
+    assert.match(status.error, error ?? /^$/);
+    assert.equal(outer.mock.callCount(), 1);
+  });
+}
+
+test('rejects invalid middleware and headers', async (t) => {
+  assert.throws(() => new Client({ middleware: fail }), /middleware/);
+  assert.throws(() => new Client({ headers: {} }), /headers/);
+  await assert.rejects(clientOf(t, { headers: async () => ({}) }).publish('q', ''), /headers\(\)/);
+});
+
+test('adds headers to every kind of message', async (t) => {
+  const [queue, first] = [await createQueue(), await createQueue()];
+  const client = clientOf(t, { headers: () => ({ a: 'added', b: 'added', c: undefined }) });
+  const message = new Message(queue, 'x', { headers: { b: 'own' } });
+  await client.publishAll([message, new Message(first, '')]);
+  await client.publish(message);
+  await client.batch(message, (batch) => batch.publish(message));
+  client.consume(first, (job) => job.then(message));
+  const { options, ...row } = client.outboxRow(message);
+  assert.deepEqual(row, { queue, tenant: '', type: '', payload: Buffer.from('x') });
+  for (const { headers } of [...(await take(queue, 5)), root.lookupType('vez.v1.NewMessage').decode(options)]) {
+    assert.deepEqual({ ...headers }, { a: 'added', b: 'own' });
+  }
+});
+
+test('logs the first failure and the dead letter as errors, with fields', async (t) => {
+  const lines = [];
+  const child = ({ err, ...fields }) => ({
+    warn: () => lines.push(['warn', err.message, fields]),
+    error: () => lines.push(['error', err.message, fields]),
+  });
+  const queue = await createQueue({ maxAttempts: 3, maxRetryDelayMs: 0 });
+  const client = clientOf(t, { logger: { warn() {}, error() {}, child } });
+  client.consume(queue, fail);
+  const { id } = await outcomeOf(client, queue, '', { type: 'mail', tenant: 'acme' });
+  const fields = { vez_queue: queue, vez_type: 'mail', vez_tenant: 'acme', vez_id: id };
+  assert.deepEqual(
+    lines,
+    ['error', 'warn', 'error'].map((level, index) => [level, 'broken', { ...fields, vez_attempt: index + 1 }]),
+  );
+});
+
+test('the documented middleware reports to Sentry', async (t) => {
+  const queue = await createQueue({ maxAttempts: 4, maxRetryDelayMs: 0 });
+  const [, documented] = /```js\n(.*?)```/s.exec(await readFile(`${PACKAGE}/../../docs/observability.md`, 'utf8'));
+  const source = `${documented}
+    const events = [];
+    const send = async ([, [[{ type }, event]]]) => (type === 'event' && events.push(event), {});
+    Sentry.init({ dsn: 'http://key@127.0.0.1:1/1', transport: () => ({ send, flush: async () => true }) });
+    client.consume('${queue}', () => { throw new RangeError('broken'); });
+    const published = await client.publish('${queue}', '', { type: 'mail', tenant: 'acme', keepMs: 60000 });
+    await client.lookup(published, { waitMs: 30000 });
+    await Sentry.flush();
+    await client.close();
+    console.log(JSON.stringify(events));`;
+  const child = node(t, ['--input-type=module', '--eval', source]);
+  assert.equal(await child.status, 0, child.log);
+  const summary = ({ exception, tags }) => [exception.values[0].type, tags.vez_queue, tags.vez_type, tags.vez_tenant];
+  assert.deepEqual(JSON.parse(child.out).map(summary), Array(2).fill(['RangeError', queue, 'mail', 'acme']));
+});
+
+test('one trace leads from a request through a chain', async (t) => {
+  logOf(t);
+  const exporter = new InMemorySpanExporter();
+  const reader = new PeriodicExportingMetricReader({ exporter: new InMemoryMetricExporter() });
+  context.setGlobalContextManager(new AsyncLocalStorageContextManager());
+  propagation.setGlobalPropagator(new W3CTraceContextPropagator());
+  trace.setGlobalTracerProvider(new BasicTracerProvider({ spanProcessors: [new SimpleSpanProcessor(exporter)] }));
+  metrics.setGlobalMeterProvider(new MeterProvider({ readers: [reader] }));
+  t.after(() => [context, propagation, trace, metrics].forEach((each) => each.disable()));
+
+  const queue = await createQueue({ maxAttempts: 1 });
+  const client = clientOf(t);
+  const { id } = await trace.getTracer('web').startActiveSpan('request', (span) => {
+    assert.ok(new Message(queue, '').outboxRow().options.includes('traceparent'));
+    assert.ok(!new Message(queue, '', { everyMs: 9_000, uniqueKey: 'k' }).outboxRow().options.includes('traceparent'));
+    span.end();
+    return client.publish(queue, '', { type: 'first', tenant: 'acme' });
+  });
+  client.consume(queue, (job) =>
+    job.type === 'first' ? job.then(new Message(queue, '', { type: 'second' })) : fail(),
+  );
+  await until(() => exporter.getFinishedSpans().length === 4);
+
+  const spans = exporter.getFinishedSpans();
+  spans
+    .slice(1)
+    .forEach((span, index) => assert.equal(span.parentSpanContext.spanId, spans[index].spanContext().spanId));
+  const [, send, first, second] = spans;
+  assert.deepEqual([send.name, send.kind], [`send ${queue}`, SpanKind.PRODUCER]);
+  assert.deepEqual([first.name, first.kind], [`process ${queue}`, SpanKind.CONSUMER]);
+  for (const { attributes } of [send, first]) {
+    const values = ['message.id', 'vez.job.type', 'vez.tenant'].map((name) => attributes[`messaging.${name}`]);
+    assert.deepEqual(values, [id, 'first', 'acme']);
+  }
+  assert.deepEqual([first.status.code, second.status.code], [SpanStatusCode.UNSET, SpanStatusCode.ERROR]);
+
+  const [{ descriptor, dataPoints }] = (await reader.collect()).resourceMetrics.scopeMetrics[0].metrics;
+  assert.deepEqual([descriptor.name, descriptor.unit], ['messaging.process.duration', 's']);
+  const errors = dataPoints.map(({ attributes }) => [attributes['messaging.vez.job.type'], attributes['error.type']]);
+  assert.deepEqual(Object.fromEntries(errors), { first: undefined, second: 'RangeError' });
+});
