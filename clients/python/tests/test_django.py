@@ -1,22 +1,32 @@
 """The backend for Django's tasks. `examples/test_frameworks.py` tests its worker as a process."""
 
 import asyncio
+import getpass
+import glob
+import importlib
+import os
+import shutil
+import signal
+import subprocess
+import tempfile
 import threading
 import uuid
 from concurrent.futures import ThreadPoolExecutor
+from contextlib import suppress
 from datetime import timedelta
 
 import django
 import pytest
+from asgiref.sync import async_to_sync
 from django.conf import settings
 from django.core.exceptions import ImproperlyConfigured
 from django.core.management import CommandError, call_command
-from django.db import connection
+from django.db import connection, transaction
 from django.tasks import TaskResultStatus, default_task_backend, signals, task
 from django.tasks.exceptions import TaskResultDoesNotExist
 from django.test import override_settings
 from django.utils import timezone
-from harness import wait_until
+from harness import free_port, wait_until
 
 import vez
 
@@ -61,23 +71,29 @@ def use_the_database():
 class Tasks:
     """A backend with a queue of its own, which does not exist yet."""
 
-    def __init__(self, broker, **options):
+    def __init__(self, broker, backend="vez.django.Backend", **options):
         self.broker, self.queue = broker, uuid.uuid4().hex
         queues = {self.queue: {"max_attempts": 2, "max_retry_delay": 0}}
         options = {"client": {"address": broker.address}, "queues": queues, **options}
-        self.settings = override_settings(TASKS={"default": {**BACKEND, "QUEUES": [self.queue], "OPTIONS": options}})
+        self.settings = override_settings(
+            TASKS={"default": {"BACKEND": backend, "QUEUES": [self.queue], "OPTIONS": options}}
+        )
 
     def __enter__(self):
         self.settings.enable()
         return self
 
     def __exit__(self, *_):
-        default_task_backend.client.close()
+        for client in vez.django._backend._clients.values():
+            client.close()
         vez.django._backend._clients.clear()
         self.settings.disable()
 
     def __call__(self, task, **changes):
         return task.using(queue_name=self.queue, **changes)
+
+    def drain(self):
+        return self.broker.temporary.drain(self.queue, default_task_backend.handle)
 
     def finish(self, result):
         with vez.Client(self.broker.address) as client:
@@ -204,3 +220,220 @@ def test_worker_with_cells_ends_if_its_settings_are_invalid(broker):
         default_task_backend.options["queues"][tasks.queue]["max_atempts"] = 1
         with pytest.raises(CommandError, match="max_atempts"):
             call_command("vez_worker")
+
+
+def test_publishes_only_what_is_committed(tasks):
+    with transaction.atomic():
+        kept = tasks(add).enqueue(1, 1)
+        with pytest.raises(TaskResultDoesNotExist):
+            kept.refresh()
+        with suppress(KeyError), transaction.atomic():
+            tasks(add).enqueue(2, 2)
+            raise KeyError
+    kept.refresh()
+    with suppress(KeyError), transaction.atomic():
+        tasks(add).enqueue(3, 3)
+        async_to_sync(tasks(add).aenqueue)(4, 4)
+        tasks(add, on_commit=False).enqueue(5, 5).refresh()
+        raise KeyError
+    assert tasks.drain() == 2
+
+
+def test_failure_after_the_commit_spares_the_other_tasks(tasks):
+    tasks(add, unique_key="held").enqueue(1, 1)
+    with pytest.raises(vez.UniqueKeyConflict, match="committed, but 1 of its 2"), transaction.atomic():
+        tasks(add, unique_key="held").enqueue(2, 2)
+        later = tasks(add).enqueue(3, 3)
+    assert tasks.finish(later).return_value == 6
+
+
+def test_client_warns_once_within_a_transaction(tasks, caplog):
+    with transaction.atomic():
+        tasks(add, on_commit=False).enqueue(1, 1)
+        assert "within a transaction" not in caplog.text
+        for _ in range(2):
+            default_task_backend.client.publish(tasks(add).message(1, 1))
+    assert caplog.text.count("within a transaction") == 1
+
+
+@task(takes_context=True)
+def resume(context, tenant):
+    if context.job.progress is None:
+        context.job.set_progress({"row": 100})
+        raise KeyError
+    assert context.job.progress == resume.get_result(context.task_result.id).progress == {"row": 100}
+    context.job.set_progress(50)
+    return [tenant, context.job.tenant, context.job.lane]
+
+
+def test_progress_lane_and_uuid_tenant(tasks):
+    tenant = uuid.uuid4()
+    result = tasks.finish(tasks(resume, lane="import").enqueue(tenant))
+    assert (result.return_value, result.progress) == ([str(tenant), str(tenant), "import"], 50)
+    assert result.started_at < result.last_attempted_at
+
+
+def test_keys_schedules_and_cancellation(tasks):
+    first, second = (tasks(add, idempotency_key="request").enqueue(1, 1) for _ in range(2))
+    schedule = tasks(add, unique_key="-7-nightly", cron="0 2 29 2 *").enqueue(1, 1, tenant="acme")
+    assert [second.cancel(), add.get_result(schedule.id).cancel()] == ["CANCELLED"] * 2
+    assert (add.get_result(first.id).status, tasks.drain()) == (TaskResultStatus.FAILED, 0)
+    with pytest.raises(TypeError, match="lain"):
+        tasks(add, lain="x")
+
+
+@task(takes_context=True)
+def count(context):
+    return context.task_result.id
+
+
+@task(takes_context=True)
+def fan_out(context):
+    job = context.job
+    job.then(add.using(queue_name=job.queue).message(1, 1))
+    with job.batch(count.using(queue_name=job.queue).message()) as batch:
+        batch.publish(fail.using(queue_name=job.queue).message(True))
+
+
+@pytest.mark.parametrize("backend", ["Backend", "TestBackend"])
+def test_nested_batch_with_a_chain(broker, backend):
+    counts = []
+
+    def record(job, next):
+        counts.append(job.counts)
+        next()
+
+    with Tasks(broker, f"vez.django.{backend}", middleware=[record]) as tasks:
+        broker.create_queue(tasks.queue)
+        with default_task_backend.client.batch(tasks(count).message()) as batch:
+            batch.publish(tasks(fan_out).message())
+        assert tasks.drain() == (5 if backend == "Backend" else 0)
+        result = count.get_result(count.result_id(batch.published))
+    assert result.return_value == result.id
+    assert counts == [None] * 3 + [vez.Counts(failed=1), vez.Counts(succeeded=3, all_succeeded=False)]
+
+
+def test_options_by_task(broker):
+    with Tasks(broker, tasks={fail.module_path: {"max_attempts": 1}}) as tasks:
+        assert tasks.finish(tasks(fail).enqueue()).attempts == 1
+    with Tasks(broker, tasks={"os.missing": {}}), pytest.raises(CommandError, match="missing"):
+        call_command("vez_worker")
+
+
+def test_sentry_gets_one_event_for_a_failed_task(python):
+    program = """
+        import django, sentry_sdk
+        from django.conf import settings
+        from django.tasks import task
+        from sentry_sdk.integrations.logging import LoggingIntegration
+
+        settings.configure(TASKS={"default": {"BACKEND": "vez.django.TestBackend"}})
+        django.setup()
+        events, logs = [], LoggingIntegration(event_level=40)
+        sentry_sdk.init("http://key@127.0.0.1:1/1", integrations=[logs], before_send=lambda e, _: events.append(e))
+
+        @task
+        def fail(tenant):
+            raise KeyError
+
+        assert fail.enqueue("acme").status == "FAILED"
+        assert [each["tags"]["vez_tenant"] for each in events] == ["acme"]
+        """
+    python(program).finish()
+
+
+def test_worker_reloads_and_stops_its_tasks_after_the_shutdown_timeout(python, queue, tmp_path):
+    program = """
+        import django
+        from django.conf import settings
+        from django.core.management import execute_from_command_line
+        from django.tasks import task
+
+        backend = {"BACKEND": "vez.django.Backend", "QUEUES": [queue]}
+        settings.configure(INSTALLED_APPS=["vez.django"], TASKS={"default": backend})
+        django.setup()
+
+        @task(queue_name=queue, takes_context=True)
+        def wait(context):
+            print("started")
+            context.job.stop.wait()
+            print("stopped:", context.job.stop_reason)
+
+        if "RUN_MAIN" in os.environ:
+            wait.enqueue()
+        execute_from_command_line()
+        """
+    worker = python(program, "app.py", "vez_worker", "--reload", "--shutdown-timeout=0.1")
+    worker.await_output("started")
+    wait_until(lambda: (tmp_path / "app.py").touch() or "stopped: shutdown" in worker.output)
+    wait_until(lambda: worker.output.count("Running the tasks") >= 2)
+
+
+@pytest.fixture
+def postgres():
+    """The port of a temporary PostgreSQL, which refuses to run as root."""
+    initdb = max(glob.glob("/usr/lib/postgresql/*/bin/initdb"), default=shutil.which("initdb"))
+    programs, port = os.path.dirname(initdb), free_port()
+    user = "nobody" if os.getuid() == 0 else getpass.getuser()
+    prefix = ["setpriv", "--reuid=nobody"] if os.getuid() == 0 else []
+    with tempfile.TemporaryDirectory() as folder:
+        shutil.chown(folder, user)
+        subprocess.run([*prefix, initdb, "-N", "-U", "vez", "-E", "UTF8", folder], cwd=folder, check=True)
+        address = ["-h", "127.0.0.1", "-p", str(port)]
+        with subprocess.Popen(
+            [*prefix, f"{programs}/postgres", "-D", folder, "-k", "", *address], cwd=folder
+        ) as server:
+            try:
+                wait_until(lambda: subprocess.call([f"{programs}/pg_isready", *address]) == 0)
+                yield port
+            finally:
+                server.send_signal(signal.SIGINT)
+
+
+def test_outbox(python, postgres):
+    program = """
+        import subprocess
+        import django
+        from django.conf import settings
+        from django.core.management import call_command
+        from django.db import transaction
+        from django.tasks import task
+
+        options = {"outbox": True, "headers": lambda: {"request": "7"}}
+        database = {"ENGINE": "django.db.backends.postgresql", "NAME": "postgres", "USER": "vez", "HOST": "127.0.0.1"}
+        settings.configure(
+            INSTALLED_APPS=["vez.django", "vez.django.outbox"],
+            TASKS={"default": {"BACKEND": "vez.django.Backend", "QUEUES": [queue], "OPTIONS": options}},
+            DATABASES={"default": database},
+        )
+        django.setup()
+        call_command("migrate")
+
+        @task(queue_name=queue, takes_context=True)
+        def echo(context, tenant):
+            return [context.job.tenant, context.job.headers["request"]]
+
+        with transaction.atomic():
+            rolled_back = echo.enqueue("acme")
+            transaction.set_rollback(True)
+        with transaction.atomic():
+            result = echo.enqueue("acme")
+        assert (echo.get_result(result.id).status, result.cancel()) == ("READY", "NOT_FOUND")
+
+        url = f"postgresql://vez@127.0.0.1:{os.environ['PGPORT']}/postgres"
+        subprocess.Popen([os.environ["VEZ"], "relay", "--postgres", url])
+        client.consume(queue, echo.get_backend().handle)
+        while not result.is_finished:
+            time.sleep(0.02)
+            result.refresh()
+        print(result.return_value)
+        rolled_back.refresh()
+        """
+    output = python(program, PGPORT=str(postgres)).finish(status=1)
+    assert "['acme', '7']" in output
+    assert "TaskResultDoesNotExist" in output
+
+
+def test_migration_has_the_schema_of_the_relay():
+    printed = subprocess.check_output([os.environ["VEZ"], "relay", "--print-schema"], text=True)
+    assert importlib.import_module("vez.django.outbox.migrations.0001_initial").SCHEMA.strip() == printed.strip()

@@ -9,31 +9,56 @@ from typing import Any
 from django.core.exceptions import ImproperlyConfigured
 from django.core.management.base import BaseCommand, CommandError
 from django.tasks import DEFAULT_TASK_BACKEND_ALIAS, task_backends
+from django.utils import autoreload
 from django.utils.module_loading import autodiscover_modules
 
-from vez import VezError
+from vez import Client, VezError
 from vez._process import in_thread
-from vez.django import Backend
+from vez.django import Backend, TestBackend
 
 
 class Command(BaseCommand):
     help = "Runs tasks until SIGTERM or Ctrl-C, and then finishes the running ones."
 
+    _client: Client | None = None
+
     def add_arguments(self, parser: ArgumentParser) -> None:
         parser.add_argument("queues", nargs="*", metavar="QUEUE", help="default: all QUEUES of the backend")
         parser.add_argument("--concurrency", type=int, default=10, help="threads per queue (default: 10)")
         parser.add_argument("--backend", default=DEFAULT_TASK_BACKEND_ALIAS, help="an alias in the TASKS setting")
+        parser.add_argument(
+            "--shutdown-timeout",
+            type=float,
+            metavar="SECONDS",
+            help="how long tasks may continue after SIGTERM before they get the stop signal (default: no limit)",
+        )
+        parser.add_argument("--reload", action="store_true", help="restart when the code changes; for development")
 
-    def handle(self, queues: list[str], concurrency: int, backend: str, **_: Any) -> None:
+    def execute(self, *args: Any, **options: Any) -> None:
+        if not options["reload"]:
+            super().execute(*args, **options)
+            return
+        try:
+            autoreload.run_with_reloader(super().execute, *args, **options)
+        finally:
+            if self._client:
+                self._client.close()
+
+    def handle(
+        self, queues: list[str], concurrency: int, backend: str, shutdown_timeout: float | None, **_: Any
+    ) -> None:
         found = task_backends[backend] if backend in task_backends.settings else None
-        if not isinstance(found, Backend):
+        if not isinstance(found, Backend) or isinstance(found, TestBackend):
             raise CommandError(f"TASKS[{backend!r}]['BACKEND'] must be 'vez.django.Backend'")
         queues = queues or sorted(found.queues)
         if not found.queues.issuperset(queues):
             raise CommandError(f"Cannot run the queues {queues}; the backend has {sorted(found.queues)}")
+        if shutdown_timeout is not None:
+            found.options["client"] = {**found.options["client"], "shutdown_timeout": shutdown_timeout}
         autodiscover_modules("tasks")
         try:
-            found.check_tenant_argument()
+            found.check_worker()
+            self._client = found.client
             has_cells = len(found.client._cells.all) > 1
             for queue in [] if has_cells else queues:
                 self._declare(found, queue)

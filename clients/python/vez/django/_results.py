@@ -1,0 +1,144 @@
+"""Task results and their IDs.
+
+The broker does not return a message's payload with its state. So an ID contains all that a lookup needs: a hash of the
+queue and task, the unique key, and the tenant. A key that does not look like a generated one has the prefix "-LENGTH-".
+"""
+
+from __future__ import annotations
+
+import hashlib
+import re
+from dataclasses import dataclass
+from datetime import datetime
+from typing import Any, cast
+from uuid import UUID
+
+from asgiref.sync import sync_to_async
+from django import tasks
+from django.tasks import TaskResultStatus
+from django.tasks.base import TASK_REFRESH_ATTRS, TaskError
+from django.tasks.exceptions import TaskResultDoesNotExist
+from django.utils import timezone
+
+from .._client import CancelResult
+from .._status import Counts, Status
+
+_HASH_LENGTH = 8
+KEY_LENGTH = 16
+
+_STATUS = {
+    "RUNNING": TaskResultStatus.RUNNING,
+    "SUCCEEDED": TaskResultStatus.SUCCESSFUL,
+    "DEAD": TaskResultStatus.FAILED,
+    "CANCELLED": TaskResultStatus.FAILED,
+    "EXPIRED": TaskResultStatus.FAILED,
+}
+
+
+@dataclass(frozen=True, kw_only=True)
+class TaskResult(tasks.TaskResult):
+    """Django's result, with progress and cancellation.
+
+    Attributes:
+        progress: the last value of ``context.job.set_progress``, or None.
+        counts: for the follow-up of a batch, how its members have ended so far; otherwise None.
+    """
+
+    progress: Any = None
+    counts: Counts | None = None
+
+    def refresh(self) -> None:
+        self._copy(self.task.get_backend().get_result(self.id))
+
+    async def arefresh(self) -> None:
+        self._copy(await self.task.get_backend().aget_result(self.id))
+
+    def cancel(self) -> CancelResult:
+        """Cancels the task, schedule or batch, as `vez.Client.cancel` does. A cancelled task is ``FAILED``."""
+        _, key, tenant = decode_id(self.id)
+        return cast(CancelResult, self.task.get_backend().client.cancel(self.task.queue_name, key, tenant=tenant))
+
+    async def acancel(self) -> CancelResult:
+        """See `cancel`."""
+        return cast(CancelResult, await sync_to_async(self.cancel, thread_sensitive=False)())
+
+    def _copy(self, other: TaskResult) -> None:
+        self._update(**{name: getattr(other, name) for name in {*TASK_REFRESH_ATTRS, "progress", "counts"}})
+
+    def _update(self, **fields: Any) -> None:
+        for name, value in fields.items():
+            object.__setattr__(self, name, value)
+
+
+def create(task: tasks.Task, result_id: str, **fields: Any) -> TaskResult:
+    """Returns the result of a task that is ready to run, with some fields replaced."""
+    unknown = dict.fromkeys(["enqueued_at", "started_at", "last_attempted_at", "finished_at"])
+    empty = {"status": TaskResultStatus.READY, "args": [], "kwargs": {}, "errors": [], "worker_ids": []}
+    result = TaskResult(**{"task": task, "id": result_id, "backend": task.backend, **unknown, **empty, **fields})
+    result._update(_return_value=None)
+    return result
+
+
+def of_status(task: tasks.Task, result_id: str, status: Status) -> TaskResult:
+    """Converts the answer to a lookup."""
+    run = envelope(status.result or status.progress)
+    state = _STATUS.get(status.state, TaskResultStatus.READY)
+    error = re.sub(r"^\[\S+\] ", "", status.error) or (status.state.lower() if state == TaskResultStatus.FAILED else "")
+    message_id = UUID(status.id)
+    result = create(
+        task,
+        result_id,
+        status=state,
+        enqueued_at=to_datetime((message_id.int >> 80) / 1000 if message_id.version == 7 else run.get("started")),
+        started_at=to_datetime(run.get("started")),
+        last_attempted_at=to_datetime(run.get("attempted")),
+        finished_at=to_datetime(run.get("finished")),
+        errors=[task_error(_class_of(error), error)] if error else [],
+        worker_ids=[run.get("worker", "")] * (status.attempts + (status.state in ("RUNNING", "SUCCEEDED"))),
+        progress=run.get("progress"),
+        counts=status.counts,
+    )
+    result._update(_return_value=run.get("value"))
+    return result
+
+
+def envelope(stored: object) -> dict[str, Any]:
+    """Returns what the worker has stored as a job's progress or result: timestamps, "progress" and "value"."""
+    return stored if isinstance(stored, dict) and stored.keys() >= {"started", "attempted"} else {"progress": stored}
+
+
+def encode_id(task: tasks.Task, queue: str, key: str, tenant: str) -> str:
+    prefix = "" if len(key) == KEY_LENGTH and key.isalnum() else f"-{len(key)}-"
+    return digest(task, queue) + prefix + key + tenant
+
+
+def decode_id(result_id: str) -> tuple[str, str, str]:
+    """Returns the hash, the unique key and the tenant."""
+    rest, length = result_id[_HASH_LENGTH:], KEY_LENGTH
+    if prefix := re.match("-([0-9]{1,3})-", rest):
+        rest, length = rest[prefix.end() :], int(prefix[1])
+    if len(rest) < length:
+        raise TaskResultDoesNotExist(result_id)
+    return result_id[:_HASH_LENGTH], rest[:length], rest[length:]
+
+
+def digest(task: tasks.Task, queue: str) -> str:
+    return hashlib.sha256(f"{queue} {task.module_path}".encode()).hexdigest()[:_HASH_LENGTH]
+
+
+def task_error(kind: type, traceback: str) -> TaskError:
+    return TaskError(exception_class_path=f"{kind.__module__}.{kind.__qualname__}", traceback=traceback)
+
+
+def to_datetime(seconds: float | None) -> datetime | None:
+    """Returns a time with a zone if the project uses zones."""
+    return None if seconds is None else datetime.fromtimestamp(seconds, timezone.now().tzinfo)
+
+
+def _class_of(error: str) -> type:
+    """The broker only has the name of the class, at the beginning of the error. Built-in classes are preferred."""
+    name, classes = error.partition(":")[0], [Exception]
+    for each in classes:
+        classes.extend(each.__subclasses__())
+    matches = [each for each in classes if each.__name__ == name]
+    return min(matches, key=lambda each: each.__module__ != "builtins", default=Exception)

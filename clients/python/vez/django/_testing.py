@@ -1,0 +1,163 @@
+"""Runs tasks, chains and batches without a broker."""
+
+from __future__ import annotations
+
+from collections import deque
+from collections.abc import Iterable, Iterator
+from contextlib import contextmanager
+from datetime import timedelta
+from types import SimpleNamespace
+from typing import Any, NoReturn
+
+from django.tasks import signals
+
+from .. import _handler, _message, testing
+from .._client import CancelResult, Handle, _locate
+from .._job import Job, StopSignal
+from .._message import BATCH_TIMEOUT, Message, Published
+from .._proto import service_pb2
+from .._status import FINAL, Status, counts_of, status_of
+from . import _results
+from ._backend import Backend
+from ._results import TaskResult
+from ._tasks import Task
+
+# By queue, unique key and tenant. The backends of all threads share it.
+_states: dict[tuple[str, str, str], service_pb2.LookupResponse] = {}
+
+
+class TestBackend(Backend):
+    """Runs each task once, immediately and on the calling thread, followed by the tasks that it publishes.
+
+    It takes the options of `Backend`. Delayed tasks and schedules do not run, and transactions, retries, limits and key
+    conflicts do not apply. A task's AssertionError is raised; any other error makes the task ``FAILED``.
+    """
+
+    __test__ = False  # For pytest.
+
+    def __init__(self, alias: str, params: dict[str, Any]) -> None:
+        super().__init__(alias, params)
+        self.options["outbox"] = False
+
+    @property
+    def client(self) -> Any:
+        """A stand-in with ``publish``, ``publish_all``, ``batch``, ``lookup`` and ``cancel``."""
+        return _InlineClient(self)
+
+    def _begin(self, task: Task, args: Any, kwargs: Any) -> tuple[TaskResult, None]:
+        result, message = self._encode(task, args, kwargs)
+        run = _Run(self)
+        published = run.add(task.queue_name, message)
+        signals.task_enqueued.send(type(self), task_result=result)
+        run.finish()
+        result._copy(_results.of_status(task, result.id, self.client.lookup(published)))
+        return result, None
+
+
+class _InlineClient:
+    def __init__(self, backend: TestBackend) -> None:
+        self._backend = backend
+
+    def publish(self, message: Message) -> Published:
+        return self.publish_all([message])[0]
+
+    def publish_all(self, messages: Iterable[Message]) -> list[Published]:
+        run = _Run(self._backend)
+        published = [run.add(*_message.encode(each)) for each in messages]
+        run.finish()
+        return published
+
+    @contextmanager
+    def batch(self, follow_up: Message, *, timeout: float | timedelta = BATCH_TIMEOUT) -> Iterator[SimpleNamespace]:
+        run = _Run(self._backend)
+        queue, encoded = _message.encode(follow_up)
+        _message.make_follow_up(encoded, follow_up, timeout)
+        reference = service_pb2.BatchRef(queue=queue, unique_key=encoded.unique_key)
+
+        def publish(member: Message) -> None:
+            run.add(member.queue, _message.within(encoded.tenant, _message.encode(member)[1], reference))
+
+        yield SimpleNamespace(published=run.add(queue, encoded), publish=publish)
+        run.finish()
+
+    def lookup(self, target: Handle | str, unique_key: str = "", *, tenant: str = "", wait: object = 0) -> Status:
+        return status_of(_state_of(target, unique_key, tenant))
+
+    def cancel(self, target: Handle | str, unique_key: str = "", *, tenant: str = "") -> CancelResult:
+        state = _state_of(target, unique_key, tenant)
+        if status_of(state).state in FINAL - {"RECURRING"}:
+            return "NOT_FOUND"
+        state.state = service_pb2.JOB_STATE_CANCELLED
+        return "CANCELLED"
+
+    def __getattr__(self, name: str) -> NoReturn:
+        raise AttributeError(f"The client of TestBackend has no {name}. Test this with vez.testing.broker()")
+
+
+def _state_of(target: Any, unique_key: str, tenant: str) -> service_pb2.LookupResponse:
+    unknown = service_pb2.LookupResponse(state=service_pb2.JOB_STATE_UNKNOWN)
+    return _states.get(_locate(getattr(target, "published", target), unique_key, tenant), unknown)
+
+
+class _Run:
+    """The jobs that follow from one call."""
+
+    def __init__(self, backend: TestBackend) -> None:
+        self._backend = backend
+        self._ready: deque[tuple[Job, service_pb2.LookupResponse]] = deque()
+        self._follow_ups: dict[tuple[str, str], tuple[Job, service_pb2.LookupResponse]] = {}
+
+    def add(self, queue: str, message: service_pb2.NewMessage, lane: str = "") -> Published:
+        _message.add_headers(message, self._backend._headers)
+        job = testing._delivered(queue, message, "default", lane, StopSignal())
+        job.is_last_attempt = True
+        state = service_pb2.LookupResponse(state=service_pb2.JOB_STATE_PENDING, message_id=job.id)
+        _states[queue, job.unique_key, message.tenant] = state
+        if message.HasField("batch"):
+            job._effects.batch = message.batch
+            self._counts(message.batch).unfinished += 1
+        if message.batch_timeout_ms:
+            state.counts.all_succeeded = True
+            self._follow_ups[queue, job.unique_key] = job, state
+        elif message.HasField("repeat"):
+            state.state = service_pb2.JOB_STATE_RECURRING
+        elif message.delay_ms:
+            state.state = service_pb2.JOB_STATE_SCHEDULED
+        else:
+            self._ready.append((job, state))
+        return Published(job.id, "created", queue, message.tenant, job.unique_key)
+
+    def finish(self) -> None:
+        while True:
+            complete = [key for key, (_, state) in self._follow_ups.items() if not state.counts.unfinished]
+            self._ready.extend(map(self._follow_ups.pop, complete))
+            if not self._ready:
+                return
+            job, state = self._ready.popleft()
+            if job.queue in self._backend.queues:  # Other queues belong to other applications.
+                self._attempt(job, state)
+
+    def _attempt(self, job: Job, state: service_pb2.LookupResponse) -> None:
+        job.counts = counts_of(state)
+        outcome = _handler.run(self._backend._run, job)
+        if isinstance(outcome.error, (AssertionError, KeyboardInterrupt)):
+            raise outcome.error
+        state.progress = job._effects.progress
+        if has_succeeded := outcome.verdict == "ack":
+            state.state, state.result = service_pb2.JOB_STATE_SUCCEEDED, _message.to_json("result", outcome.result)
+            for queue, message in job._effects.messages:
+                message.tenant = job._requested_tenant
+                self.add(queue, message, job.lane)
+        elif outcome._uses_attempt:
+            state.state, state.attempts, state.error = service_pb2.JOB_STATE_DEAD, 1, outcome._text
+        else:
+            return
+        if job._effects.batch is not None:
+            counts = self._counts(job._effects.batch)
+            counts.unfinished -= 1
+            counts.succeeded += has_succeeded
+            counts.failed += not has_succeeded
+            counts.all_succeeded &= has_succeeded and (job.counts is None or job.counts.all_succeeded)
+
+    def _counts(self, batch: service_pb2.BatchRef) -> Any:
+        return self._follow_ups[batch.queue, batch.unique_key][1].counts
