@@ -100,7 +100,7 @@ class Request(BaseHTTPRequestHandler):
 class Application:
     """The processes of a project. The last one runs the jobs."""
 
-    def __init__(self, project, stack, address, **variables):
+    def __init__(self, project, stack, address, gunicorn="--preload", **variables):
         self.name, self.service, port = project.name, stack.enter_context(Service()), free_port()
         self.url, self.log = f"http://127.0.0.1:{port}", project / "output.log"
         self.queue = "prompts" if self.name == "fastapi" else "reports"
@@ -110,7 +110,7 @@ class Application:
         commands = {
             "spring-boot": [[*java, "target/reports-1.jar", f"--server.port={port}", "--server.address=127.0.0.1"]],
             "django": [
-                [*python, "gunicorn", "--preload", "--workers=2", f"--bind=127.0.0.1:{port}", "reports.wsgi"],
+                [*python, "gunicorn", gunicorn, "--workers=2", f"--bind=127.0.0.1:{port}", "reports.wsgi"],
                 [*python, "manage", "vez_worker"],
             ],
             "fastapi": [[*python, "uvicorn", f"--port={port}", "main:app"]],
@@ -184,6 +184,22 @@ def test_takes_turns_retries_and_finishes_its_jobs(project, stack):
     broker.drain(app.queue, left.append)
     assert [(job.tenant, job.attempts) for job in left] == [("acme", 0)] * 9
     assert not {"code", "retrying"} & explain(broker, app.queue).keys()  # JSON omits a count of zero.
+
+
+@pytest.mark.parametrize("worker_class", ["sync", "gevent"])
+def test_django_imports_a_file(worker_class, stack, tmp_path):
+    project = shutil.copytree(Path(__file__).parent / "django", tmp_path / "django")
+    subprocess.run([sys.executable, "manage.py", "migrate"], cwd=project, check=True)
+    broker = stack.enter_context(testing.broker())
+    app = Application(project, stack, broker.address, gunicorn=f"--worker-class={worker_class}")
+    rows = "name,email\n" + "".join(f"User,user{number}@example.com\n" for number in range(250))
+
+    response = web.post(f"{app.url}/imports/acme", data={"reply_to": "ann@example.com"}, files={"file": rows.encode()})
+
+    page = app.url + response.headers["Location"]
+    wait_until(lambda: '<progress value="250" max="250">' in web.get(page).raise_for_status().text)
+    wait_until(lambda: "Imported 250 contacts for acme." in app.log.read_text())
+    assert f"Using worker: {worker_class}" in app.log.read_text()
 
 
 def test_starts_without_its_broker(project, stack):

@@ -1,7 +1,7 @@
 from django.http import Http404, JsonResponse
 from django.tasks import TaskResultStatus
 from django.tasks.exceptions import TaskResultDoesNotExist
-from django.urls import path
+from django.urls import include, path
 from django.views.decorators.http import require_POST
 
 from .tasks import render
@@ -21,4 +21,8 @@ def status(request, id):
     return JsonResponse({"status": result.status, "report": result.return_value if is_done else None})
 
 
-urlpatterns = [path("reports/<tenant>/<int:number>", order), path("reports/<id>", status)]
+urlpatterns = [
+    path("reports/<tenant>/<int:number>", order),
+    path("reports/<id>", status),
+    path("imports/", include("contacts.urls")),
+]
