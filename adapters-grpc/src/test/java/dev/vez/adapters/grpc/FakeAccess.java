@@ -1,11 +1,13 @@
 package dev.vez.adapters.grpc;
 
+import dev.vez.domain.id.GroupId;
 import dev.vez.ports.api.ApiKeyAdmin;
 import dev.vez.ports.api.Authentication;
 import dev.vez.ports.api.Caller;
 import dev.vez.ports.api.Checkpoints;
 import dev.vez.ports.api.ClusterAdmin;
 import dev.vez.ports.api.ConfigAdmin;
+import dev.vez.ports.api.GroupAdmin;
 import dev.vez.ports.api.Messaging;
 import dev.vez.ports.api.Monitoring;
 import dev.vez.ports.api.QueueAdmin;
@@ -132,5 +134,15 @@ public final class FakeAccess implements Authentication, UseCases {
   @Override
   public Optional<ClusterAdmin> cluster(Caller caller) {
     return Optional.empty();
+  }
+
+  @Override
+  public GroupAdmin groups(Caller caller) {
+    throw new UnsupportedOperationException();
+  }
+
+  @Override
+  public Optional<UseCases> of(GroupId group) {
+    return Optional.of(this);
   }
 }

@@ -8,9 +8,13 @@ import dev.vez.adapters.grpc.codec.Failure;
 import dev.vez.adapters.grpc.codec.Publisher;
 import dev.vez.adapters.grpc.codec.Subscriber;
 import dev.vez.adapters.grpc.peers.GrpcPeerTransport;
+import dev.vez.domain.access.Permissions;
+import dev.vez.domain.id.GroupId;
 import dev.vez.domain.id.MessageId;
 import dev.vez.domain.message.Bytes;
 import dev.vez.ports.api.CallRouter;
+import dev.vez.ports.api.CallRouter.Destination;
+import dev.vez.ports.api.Route;
 import dev.vez.ports.peers.ProgramVersion;
 import dev.vez.ports.peers.TestNodeTls;
 import dev.vez.ports.result.Rejection;
@@ -24,6 +28,7 @@ import dev.vez.protos.fila.v1.FilaAdminGrpc;
 import dev.vez.protos.fila.v1.FilaServiceGrpc;
 import dev.vez.protos.fila.v1.FilaServiceGrpc.FilaServiceBlockingStub;
 import dev.vez.protos.fila.v1.NackRequest;
+import dev.vez.protos.vez.v1.FindGroupsRequest;
 import dev.vez.protos.vez.v1.LookupRequest;
 import dev.vez.protos.vez.v1.LookupResponse;
 import dev.vez.protos.vez.v1.SettleRequest;
@@ -36,6 +41,7 @@ import io.grpc.Metadata;
 import io.grpc.Status;
 import io.grpc.stub.MetadataUtils;
 import java.util.Iterator;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -54,6 +60,10 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests what a client sees if the node that it calls is not the leader. */
 class RelayTest {
+
+  private static final GroupId BILLING = new GroupId(1, "billing");
+
+  private volatile boolean hasGroups;
 
   private final GrpcPeerTransport peers =
       new GrpcPeerTransport(TestNodeTls.of(2), TestServer.VERSION);
@@ -429,8 +439,79 @@ class RelayTest {
         .build();
   }
 
+  @Test
+  void shouldBindAPublishStreamToTheGroupOfItsFirstRequest() throws Exception {
+    hasGroups = true;
+    Publisher publisher =
+        new Publisher(channel)
+            .read(10)
+            .send(1, "billing", "a")
+            .send(2, "orders", "b")
+            .send(3, "billing", "c");
+
+    assertThat(Eventually.next(publisher.responses).hasFailure()).isFalse();
+    assertThat(Eventually.next(publisher.responses).getFailure().getReason())
+        .isEqualTo("WRONG_GROUP");
+    assertThat(Eventually.next(publisher.responses).hasFailure()).isFalse();
+    assertThat(leader.messaging.enqueued)
+        .extracting(each -> each.queue())
+        .containsExactly("billing", "billing");
+  }
+
+  @Test
+  void shouldEndAPublishStreamWhoseReplicaHasStopped() {
+    hasGroups = true;
+    leader.messaging.rejectEverything(new Rejection.Draining());
+
+    Publisher publisher = new Publisher(channel).read(10).send(1, "billing", "a");
+
+    Eventually.until("the stream has ended", publisher.failure::isDone);
+    assertThat(publisher.failure.join().reason()).isEqualTo("NOT_LEADER");
+  }
+
+  @Test
+  void shouldRejectARelayedStreamUnlessThisNodeLeadsItsGroup() {
+    hasGroups = true;
+    Leaders stale = new Leaders();
+    stale.add(follower);
+    try (TestServer other = new TestServer(new CallRelay(stale, peers::forClients))) {
+      Publisher publisher = new Publisher(other.connect()).read(10).send(1, "billing", "a");
+
+      Eventually.until("the stream has ended", publisher.failure::isDone);
+      assertThat(publisher.failure.join().reason()).isEqualTo("NOT_LEADER");
+      assertThat(follower.messaging.enqueued).isEmpty();
+    }
+  }
+
+  @Test
+  void shouldEndStreamsThatHaveNoGroupYet() {
+    hasGroups = true;
+    Publisher idle = new Publisher(channel).read(10);
+    Publisher finished = new Publisher(channel).read(10);
+
+    finished.finish();
+    Eventually.until("the stream has ended", finished.end::isDone);
+    follower.server.drain(30_000, () -> {});
+
+    assertThat(finished.end.join().isOk()).isTrue();
+    Eventually.until("the stream has ended", idle.failure::isDone);
+    assertThat(idle.failure.join().reason()).isEqualTo("DRAINING");
+  }
+
+  @Test
+  void shouldRevealTheGroupOfAQueueOnlyToItsProducers() {
+    hasGroups = true;
+    var stub = VezServiceGrpc.newBlockingStub(channel);
+    var request = FindGroupsRequest.newBuilder().addQueues("orders").addQueues("billing").build();
+    assertThat(stub.findGroups(request).getGroupsList()).containsExactly("", "billing");
+
+    follower.access.anyone.permissions = Permissions.NONE;
+
+    assertThat(stub.findGroups(request).getGroupsList()).containsExactly("", "");
+  }
+
   /** Tries one node after the other. Without any, this node is the leader. */
-  private static final class Leaders implements CallRouter {
+  private final class Leaders implements CallRouter {
 
     final Queue<Leader> nodes = new ConcurrentLinkedQueue<>();
     final Queue<Runnable> whenReplaced = new ConcurrentLinkedQueue<>();
@@ -438,15 +519,16 @@ class RelayTest {
     volatile CompletableFuture<Void> elected = CompletableFuture.completedFuture(null);
 
     void add(TestServer node) {
-      nodes.add(new Leader(nodes.size() + 1, node.nodeAddress()));
+      nodes.add(new Leader(GroupId.DEFAULT, nodes.size() + 1, node.nodeAddress()));
     }
 
     @Override
     public <T> CompletionStage<Result<T>> call(
-        Supplier<CompletionStage<Result<T>>> here,
+        Route route,
+        Function<GroupId, CompletionStage<Result<T>>> here,
         Function<Leader, CompletionStage<Result<T>>> there) {
       waiting.incrementAndGet();
-      return elected.thenCompose(_ -> callNow(here, there));
+      return elected.thenCompose(_ -> callNow(() -> here.apply(groupOf(route)), there));
     }
 
     private <T> CompletionStage<Result<T>> callNow(
@@ -469,15 +551,43 @@ class RelayTest {
     }
 
     @Override
-    public CompletionStage<Result<Optional<Leader>>> find() {
+    public CompletionStage<Result<Destination>> find(Route route) {
       return call(
-          () -> CompletableFuture.completedFuture(Result.accepted(Optional.empty())),
-          leader -> CompletableFuture.completedFuture(Result.accepted(Optional.of(leader))));
+          route,
+          group ->
+              CompletableFuture.completedFuture(
+                  Result.accepted(new Destination(group, Optional.empty()))),
+          leader ->
+              CompletableFuture.completedFuture(
+                  Result.accepted(new Destination(leader.group(), Optional.of(leader)))));
     }
 
     @Override
-    public <T> CompletionStage<Result<T>> callHere(Supplier<CompletionStage<Result<T>>> call) {
-      return call.get();
+    public boolean hasGroups() {
+      return hasGroups;
+    }
+
+    @Override
+    public GroupId groupOf(Route route) {
+      return route.equals(Route.ofQueue(BILLING.name())) ? BILLING : GroupId.DEFAULT;
+    }
+
+    @Override
+    public List<GroupId> groups() {
+      return LOCAL.groups();
+    }
+
+    @Override
+    public CompletionStage<Result<List<GroupId>>> currentGroups() {
+      return LOCAL.currentGroups();
+    }
+
+    @Override
+    public <T> CompletionStage<Result<T>> callHere(
+        Route route, Function<GroupId, CompletionStage<Result<T>>> call) {
+      return nodes.isEmpty()
+          ? call.apply(groupOf(route))
+          : Result.completed(new Rejection.LeaderUnknown());
     }
 
     @Override

@@ -28,8 +28,6 @@ import org.jspecify.annotations.Nullable;
 /** Service for the overview of all queues and for the health of the nodes. */
 public final class MonitoringService implements Monitoring {
 
-  private static final int ROWS_DEFAULT = 50;
-  private static final int ROWS_MAX = 200;
   private static final long REUSE_NANOS = TimeUnit.SECONDS.toNanos(2);
 
   /**

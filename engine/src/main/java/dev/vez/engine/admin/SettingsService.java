@@ -335,20 +335,17 @@ public final class SettingsService implements SettingsAdmin {
   @Override
   public CompletionStage<Result<Page>> list(
       String queue, Predicate<Target> filter, String pageToken) {
-    int slash = pageToken.indexOf('/');
+    Optional<Target> start = Page.startOf(pageToken);
     Rejection problem = null;
     if (!queue.isEmpty() && queues.find(queue) == null) {
       problem = RequestValidator.existingQueue("queue", queue);
       problem = problem == null ? new Rejection.QueueNotFound(queue) : problem;
-    } else if (slash < 0 && !pageToken.isEmpty()) {
+    } else if (start.isEmpty() && !pageToken.isEmpty()) {
       problem =
           new Rejection.InvalidArgument(
               "page_token", "must be empty, or the next_page_token of the previous response");
     }
-    Target first =
-        slash < 0
-            ? Target.ofQueue(queue)
-            : new Target(pageToken.substring(0, slash), pageToken.substring(slash + 1));
+    Target first = start.orElse(Target.ofQueue(queue));
     Predicate<Target> isListed = filter.and(each -> queue.isEmpty() || each.queue().equals(queue));
     return calls.admit(
         problem,
@@ -369,7 +366,7 @@ public final class SettingsService implements SettingsAdmin {
     long characters = 0;
     for (Target target : targets) {
       if (views.size() == PAGE_TARGETS_MAX || characters > PAGE_CHARACTERS_MAX) {
-        return new Page(views, target.queue() + "/" + target.key());
+        return new Page(views, Page.tokenOf(target));
       }
       View view = view(config.settings(target), parentOf(target), List.of());
       views.add(view);

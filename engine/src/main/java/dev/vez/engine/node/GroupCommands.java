@@ -7,6 +7,7 @@ import dev.vez.engine.cluster.peer.PeerClient;
 import dev.vez.engine.cluster.peer.PeerCodec;
 import dev.vez.engine.cluster.peer.proto.PeerRequest;
 import dev.vez.engine.codec.LogEntryCodec;
+import dev.vez.ports.api.GroupAdmin;
 import dev.vez.ports.api.Route;
 import dev.vez.ports.result.Done;
 import dev.vez.ports.result.Rejection;
@@ -81,7 +82,7 @@ record GroupCommands(
 
   static Rejection tooMany(int groupsMax) {
     return new Rejection.ResourceExhausted(
-        "groups.max",
+        GroupAdmin.LIMIT,
         groupsMax == 0
             ? "groups are not enabled: set groups.max in the configuration of every node, and restart the nodes one at a time"
             : "all "

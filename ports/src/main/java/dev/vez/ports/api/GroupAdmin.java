@@ -14,6 +14,9 @@ import java.util.concurrent.CompletionStage;
  */
 public interface GroupAdmin {
 
+  /** The limit that a rejection names if no further group can be created. */
+  String LIMIT = "groups.max";
+
   /**
    * A named group and its state.
    *

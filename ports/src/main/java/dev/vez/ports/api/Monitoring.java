@@ -10,6 +10,12 @@ import org.jspecify.annotations.Nullable;
 /** Reports the problems of queues and nodes. The threading rules of {@link Messaging} apply. */
 public interface Monitoring {
 
+  /** Number of queues on a page, unless the caller sets a limit. */
+  int ROWS_DEFAULT = 50;
+
+  /** Maximum number of queues on a page. */
+  int ROWS_MAX = 200;
+
   /**
    * Returns a page of the queues, the worst problem first, without those whose names end in {@code
    * .dlq}. The result may be two seconds old, or five with over 1,000 queues. In a cluster, the

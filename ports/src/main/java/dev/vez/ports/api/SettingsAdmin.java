@@ -7,6 +7,7 @@ import dev.vez.domain.config.Target;
 import dev.vez.domain.queue.stats.QueueCounts;
 import dev.vez.ports.result.Result;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -88,6 +89,19 @@ public interface SettingsAdmin {
    * @param nextPageToken empty if there are no more targets
    */
   record Page(List<View> targets, String nextPageToken) {
+
+    /** Returns the token of the page that begins at a target. It is valid in every Raft group. */
+    public static String tokenOf(Target first) {
+      return first.queue() + "/" + first.key();
+    }
+
+    /** Returns where the page of a token begins; empty if the token is empty or invalid. */
+    public static Optional<Target> startOf(String token) {
+      int slash = token.indexOf('/');
+      return slash < 0
+          ? Optional.empty()
+          : Optional.of(new Target(token.substring(0, slash), token.substring(slash + 1)));
+    }
 
     public Page {
       targets = List.copyOf(targets);

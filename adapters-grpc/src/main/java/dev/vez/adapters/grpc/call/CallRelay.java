@@ -5,8 +5,11 @@ import dev.vez.adapters.grpc.codec.Encoded;
 import dev.vez.adapters.grpc.codec.ParsedRequest;
 import dev.vez.adapters.grpc.codec.RejectionStatus;
 import dev.vez.adapters.grpc.connection.CallOrigin;
+import dev.vez.adapters.grpc.connection.ClientMemory;
+import dev.vez.domain.id.GroupId;
 import dev.vez.domain.message.Bytes;
 import dev.vez.ports.api.CallRouter;
+import dev.vez.ports.api.CallRouter.Destination;
 import dev.vez.ports.api.CallRouter.Leader;
 import dev.vez.ports.api.Route;
 import dev.vez.ports.result.Rejection;
@@ -23,13 +26,12 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Relays client calls to the cluster's leader: the same method with the same bytes. The leader
- * treats them like calls from its own clients. It executes or rejects a relayed call, and never
- * relays it again.
+ * Relays client calls to the leader of their Raft group: the same method with the same bytes. The
+ * leader treats them like calls from its own clients. It executes or rejects a relayed call, and
+ * never relays it again.
  *
  * <p>A unary call is resent to the next leader if the first leader definitely did not execute it. A
  * stream is bound to one leader, and ends when that leader does.
@@ -44,6 +46,10 @@ public final class CallRelay {
             throw new IllegalStateException("Relaying is off; cannot reach " + address);
           });
 
+  /** Header of a relayed call: the named group whose part of a list is wanted. */
+  private static final Metadata.Key<String> GROUP =
+      Metadata.Key.of("vez-group", Metadata.ASCII_STRING_MARSHALLER);
+
   private final CallRouter router;
   private final Function<String, Channel> nodes;
 
@@ -55,6 +61,16 @@ public final class CallRelay {
     this.nodes = nodes;
   }
 
+  public CallRouter router() {
+    return router;
+  }
+
+  /** Returns the route that the relaying node has chosen. */
+  static Route routeIn(Metadata headers) {
+    @Nullable String group = headers.get(GROUP);
+    return group == null ? Route.DEFAULT : new Route.ToGroup(group);
+  }
+
   /**
    * Executes a unary call at the leader.
    *
@@ -62,10 +78,13 @@ public final class CallRelay {
    * @param here executes the call on this node
    */
   <A> CompletionStage<Result<Reply<A>>> call(
-      ServerCall<?, A> call, Bytes request, Supplier<CompletionStage<Result<Reply<A>>>> here) {
+      ServerCall<?, A> call,
+      Route route,
+      Bytes request,
+      Function<GroupId, CompletionStage<Result<Reply<A>>>> here) {
     return CallOrigin.of(call).isRelayed()
-        ? router.callHere(Route.DEFAULT, _ -> here.get())
-        : router.call(Route.DEFAULT, _ -> here.get(), leader -> send(leader, call, request));
+        ? router.callHere(route, here)
+        : router.call(route, here, leader -> send(leader, call, request));
   }
 
   private <A> CompletionStage<Result<Reply<A>>> send(
@@ -102,7 +121,7 @@ public final class CallRelay {
             }
           }
         },
-        headers(call));
+        headers(call, leader));
     relayed.request(2);
     relayed.sendMessage(request);
     relayed.halfClose();
@@ -136,40 +155,65 @@ public final class CallRelay {
   }
 
   /**
-   * Starts a stream at the leader.
+   * Starts a stream at the leader. If there may be several groups, it first waits for a request.
    *
+   * @param route chooses the group from the first request
    * @param here starts the stream on this node
    */
-  <Q, A, L extends ServerCall.Listener<ParsedRequest<Q>> & OpenCall>
-      ServerCall.Listener<ParsedRequest<Q>> stream(
-          ServerCall<ParsedRequest<Q>, A> call, OpenCallRegistry calls, Supplier<L> here) {
-    if (CallOrigin.of(call).isRelayed()) {
-      return here.get();
+  <Q, A> ServerCall.Listener<ParsedRequest<Q>> stream(
+      ServerCall<ParsedRequest<Q>, A> call,
+      Function<Q, Route> route,
+      OpenCallRegistry calls,
+      Function<GroupId, ServerCall.Listener<ParsedRequest<Q>>> here) {
+    Function<Result<Destination>, ServerCall.Listener<ParsedRequest<Q>>> start =
+        found ->
+            switch (found) {
+              case Result.Accepted<Destination>(var to) ->
+                  to.leader().isEmpty()
+                      ? here.apply(to.group())
+                      : relay(to.leader().get(), call, calls);
+              case Result.Rejected<Destination>(var reason) -> reject(call, reason);
+            };
+    if (!router.hasGroups()) {
+      return CallOrigin.of(call).isRelayed()
+          ? here.apply(GroupId.DEFAULT)
+          : after(router.find(Route.DEFAULT), start);
     }
-    CompletableFuture<Result<Optional<Leader>>> found =
-        router
-            .find(Route.DEFAULT)
-            .thenApply(it -> it.map(CallRouter.Destination::leader))
-            .toCompletableFuture();
-    return found.isDone()
-        ? start(found.join(), call, calls, here)
-        : DelayedListener.after(found, result -> start(result, call, calls, here));
+    UnroutedStream<Q> stream =
+        new UnroutedStream<>(
+            call,
+            calls,
+            first -> after(find(call, route.apply(first.request()), first.size()), start));
+    calls.add(stream);
+    return stream;
   }
 
-  private <Q, A, L extends ServerCall.Listener<ParsedRequest<Q>> & OpenCall>
-      ServerCall.Listener<ParsedRequest<Q>> start(
-          Result<Optional<Leader>> found,
-          ServerCall<ParsedRequest<Q>, A> call,
-          OpenCallRegistry calls,
-          Supplier<L> here) {
-    return switch (found) {
-      case Result.Accepted<Optional<Leader>>(var leader) when leader.isEmpty() -> here.get();
-      case Result.Accepted<Optional<Leader>>(var leader) -> relay(leader.get(), call, calls);
-      case Result.Rejected<Optional<Leader>>(var reason) -> {
-        RejectionStatus.of(reason).close(call);
-        yield new ServerCall.Listener<>() {};
-      }
-    };
+  /** Finds the leader of a stream, and charges the client for the request that waits meanwhile. */
+  private CompletionStage<Result<Destination>> find(
+      ServerCall<?, ?> call, Route route, long requestBytes) {
+    if (CallOrigin.of(call).isRelayed()) {
+      return router.callHere(
+          route,
+          group ->
+              CompletableFuture.completedFuture(
+                  Result.accepted(new Destination(group, Optional.empty()))));
+    }
+    ClientMemory memory = ClientMemory.of(call);
+    return memory.takeUnsent(requestBytes)
+        ? router.find(route).whenComplete((_, _) -> memory.changeUnsent(-requestBytes))
+        : Result.completed(memory.transportExceeded(/* isCertain= */ true));
+  }
+
+  private static <T, Q> ServerCall.Listener<Q> after(
+      CompletionStage<T> stage, Function<T, ServerCall.Listener<Q>> start) {
+    CompletableFuture<T> future = stage.toCompletableFuture();
+    return future.isDone() ? start.apply(future.join()) : DelayedListener.after(future, start);
+  }
+
+  /** Ends a stream that has not started. */
+  static <Q> ServerCall.Listener<Q> reject(ServerCall<Q, ?> call, Rejection reason) {
+    RejectionStatus.of(reason).close(call);
+    return new ServerCall.Listener<>() {};
   }
 
   private <Q, A> RelayedStream<Q> relay(
@@ -181,7 +225,7 @@ public final class CallRelay {
             call.getMethodDescriptor().toBuilder(Encoded.MARSHALLER, Encoded.MARSHALLER).build(),
             sent);
     RelayedStream<Q> stream = new RelayedStream<>(call, relayed, sent, calls);
-    stream.start(headers(call), router, leader);
+    stream.start(headers(call, leader), router, leader);
     return stream;
   }
 
@@ -192,7 +236,11 @@ public final class CallRelay {
         .newCall(method, CallOptions.DEFAULT.withStreamTracerFactory(sent));
   }
 
-  private Metadata headers(ServerCall<?, ?> call) {
-    return CallOrigin.of(call).identity().headers();
+  private static Metadata headers(ServerCall<?, ?> call, Leader leader) {
+    Metadata headers = CallOrigin.of(call).identity().headers();
+    if (!leader.group().isDefault()) {
+      headers.put(GROUP, leader.group().name());
+    }
+    return headers;
   }
 }

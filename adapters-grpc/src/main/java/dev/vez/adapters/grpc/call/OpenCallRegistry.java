@@ -55,6 +55,10 @@ public final class OpenCallRegistry {
     return timeoutMillis;
   }
 
+  Timers timers() {
+    return timers;
+  }
+
   long nowNanos() {
     return clock.monotonicNanos();
   }

@@ -7,9 +7,14 @@ import dev.vez.adapters.grpc.codec.ParsedRequest.Understood;
 import dev.vez.adapters.grpc.codec.PublishCodec;
 import dev.vez.adapters.grpc.codec.RejectionStatus;
 import dev.vez.adapters.grpc.connection.CallOrigin;
+import dev.vez.domain.access.Grant;
+import dev.vez.domain.id.GroupId;
+import dev.vez.ports.api.CallRouter;
+import dev.vez.ports.api.Caller;
 import dev.vez.ports.api.Messaging;
 import dev.vez.ports.api.PublishSequence;
 import dev.vez.ports.api.PublishedMessage;
+import dev.vez.ports.api.Route;
 import dev.vez.ports.result.Rejection;
 import dev.vez.ports.result.Rejection.Draining;
 import dev.vez.ports.result.Rejection.OutcomeUnknown;
@@ -19,6 +24,8 @@ import dev.vez.protos.vez.v1.PublishResponse;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
@@ -34,7 +41,13 @@ public final class PublishStream extends StreamCall<PublishRequest, PublishRespo
   static final Metadata.Key<String> MAX_MESSAGE_BYTES =
       Metadata.Key.of("vez-max-message-bytes", Metadata.ASCII_STRING_MARSHALLER);
 
+  /** Response header that tells producers to use a stream for each Raft group. */
+  private static final Metadata.Key<String> GROUPS =
+      Metadata.Key.of("vez-groups", Metadata.ASCII_STRING_MARSHALLER);
+
   private final Messaging messaging;
+  private final GroupId group;
+  private final CallRouter router;
   private final int maxPublishBytes;
   private final long origin;
   private final PublishSequence stream = new PublishSequence();
@@ -48,13 +61,38 @@ public final class PublishStream extends StreamCall<PublishRequest, PublishRespo
    */
   public PublishStream(
       ServerCall<ParsedRequest<PublishRequest>, PublishResponse> call,
-      Messaging messaging,
+      CallScope scope,
+      CallRouter router,
       int maxPublishBytes,
       OpenCallRegistry calls) {
     super(call, calls);
-    this.messaging = messaging;
+    this.messaging = scope.messaging();
+    this.group = scope.group();
+    this.router = router;
     this.maxPublishBytes = maxPublishBytes;
     this.origin = CallOrigin.of(call).connection();
+  }
+
+  /**
+   * Producers wait for the headers, so a stream that waits for its first request must send them
+   * now.
+   */
+  public static void greet(ServerCall<?, ?> call, CallRouter router, int maxPublishBytes) {
+    if (router.hasGroups()) {
+      Metadata headers = limitHeader(maxPublishBytes);
+      headers.put(GROUPS, "true");
+      call.sendHeaders(headers);
+    }
+  }
+
+  /**
+   * Returns the group of a queue; empty if the caller may not produce for it, because the name of a
+   * group can reveal that a queue exists.
+   */
+  public static Optional<GroupId> groupOf(String queue, Caller caller, CallRouter router) {
+    return router.hasGroups() && caller.permissions().allows(Grant.Kind.PRODUCE, queue)
+        ? Optional.ofNullable(router.groupOf(Route.ofQueue(queue)))
+        : Optional.empty();
   }
 
   @Override
@@ -78,12 +116,18 @@ public final class PublishStream extends StreamCall<PublishRequest, PublishRespo
       }
       unanswered = requests.add(arrived.request().getSequence(), arrived);
     }
-    requests.execute(
-        unanswered,
-        () ->
-            messaging
-                .publish(PublishCodec.input(arrived, origin, stream))
-                .thenApply(this::endIfBroken));
+    requests.execute(unanswered, () -> publish(arrived));
+  }
+
+  private CompletionStage<Result<List<Result<PublishedMessage>>>> publish(
+      Understood<PublishRequest> arrived) {
+    String queue = arrived.request().getQueue();
+    GroupId owner = groupOf(queue, caller, router).orElse(group);
+    return owner.equals(group)
+        ? messaging
+            .publish(PublishCodec.input(arrived, origin, stream))
+            .thenApply(this::endIfBroken)
+        : Result.completed(new Rejection.WrongGroup(queue, owner));
   }
 
   @Override
@@ -101,6 +145,13 @@ public final class PublishStream extends StreamCall<PublishRequest, PublishRespo
   /** Without a leader, the client must open a new stream, which reaches the next leader. */
   private Result<List<Result<PublishedMessage>>> endIfBroken(
       Result<List<Result<PublishedMessage>>> result) {
+    // The replica of a named group can stop while the server continues, because the group has
+    // moved.
+    if (!group.isDefault()
+        && result instanceof Result.Rejected<?>(var reason)
+        && (reason instanceof Rejection.NotLeader || reason instanceof Draining)) {
+      stream.breakOff();
+    }
     if (stream.isBroken()) {
       end(
           new Ending.Finished(
@@ -143,6 +194,10 @@ public final class PublishStream extends StreamCall<PublishRequest, PublishRespo
   /** Sent before any request is read, so that producers know the limit. */
   @Override
   Metadata headers() {
+    return limitHeader(maxPublishBytes);
+  }
+
+  private static Metadata limitHeader(int maxPublishBytes) {
     Metadata headers = new Metadata();
     headers.put(MAX_MESSAGE_BYTES, Integer.toString(maxPublishBytes));
     return headers;

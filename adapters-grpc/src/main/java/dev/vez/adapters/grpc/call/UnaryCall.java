@@ -5,7 +5,6 @@ import dev.vez.adapters.grpc.codec.ParsedRequest;
 import dev.vez.adapters.grpc.codec.ParsedRequest.NotUnderstood;
 import dev.vez.adapters.grpc.codec.ParsedRequest.Understood;
 import dev.vez.adapters.grpc.codec.RejectionStatus;
-import dev.vez.adapters.grpc.connection.CallOrigin;
 import dev.vez.adapters.grpc.connection.ClientMemory;
 import dev.vez.ports.result.Rejection;
 import dev.vez.ports.result.Rejection.Draining;
@@ -20,6 +19,7 @@ import io.grpc.Status;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -43,35 +43,34 @@ final class UnaryCall<Q, A> extends ServerCall.Listener<ParsedRequest<Q>> implem
   }
 
   private final ServerCall<ParsedRequest<Q>, A> call;
-  private final MethodBindings.UseCase<Understood<Q>, A> useCase;
+  private final Function<Understood<Q>, CompletionStage<Result<Reply<A>>>> execution;
   private final boolean isLong;
-  private final CallRelay relay;
+
   private final OpenCallRegistry calls;
   private final ClientMemory memory;
 
   /** Whether the server limits the time of the call. The transport enforces a client's deadline. */
   private final boolean isLimited;
 
-  private final Context context = Context.current();
   private final long startNanos;
   private final AtomicReference<State> state = new AtomicReference<>(State.WAITING);
 
   /**
+   * @param execution executes or relays the request
    * @param isLong whether the call has no timeout, and continues if the server drains
    */
   UnaryCall(
       ServerCall<ParsedRequest<Q>, A> call,
-      MethodBindings.UseCase<Understood<Q>, A> useCase,
+      Function<Understood<Q>, CompletionStage<Result<Reply<A>>>> execution,
       boolean isLong,
-      CallRelay relay,
       OpenCallRegistry calls) {
-    this.relay = relay;
+
     this.call = call;
     this.memory = ClientMemory.of(call);
-    this.useCase = useCase;
+    this.execution = execution;
     this.isLong = isLong;
     this.calls = calls;
-    this.isLimited = !isLong && context.getDeadline() == null;
+    this.isLimited = !isLong && Context.current().getDeadline() == null;
     this.startNanos = calls.nowNanos();
   }
 
@@ -134,7 +133,7 @@ final class UnaryCall<Q, A> extends ServerCall.Listener<ParsedRequest<Q>> implem
     }
     CompletionStage<Result<Reply<A>>> result;
     try {
-      result = relay.call(call, arrived.encoded(), () -> execute(arrived));
+      result = execution.apply(arrived);
     } catch (RuntimeException e) {
       memory.release(size);
       endUnexpectedly(e);
@@ -146,18 +145,6 @@ final class UnaryCall<Q, A> extends ServerCall.Listener<ParsedRequest<Q>> implem
           memory.release(size);
           finish(value, failure);
         });
-  }
-
-  /** Executes the call on this node, in its gRPC context even if it has waited for a leader. */
-  private CompletionStage<Result<Reply<A>>> execute(Understood<Q> arrived) {
-    Context before = context.attach();
-    try {
-      return useCase
-          .call(arrived, CallOrigin.of(call))
-          .thenApply(result -> result.map(Reply.Response::new));
-    } finally {
-      context.detach(before);
-    }
   }
 
   private void finish(@Nullable Result<Reply<A>> result, @Nullable Throwable failure) {

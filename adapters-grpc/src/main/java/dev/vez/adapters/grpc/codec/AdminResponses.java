@@ -1,6 +1,7 @@
 package dev.vez.adapters.grpc.codec;
 
 import dev.vez.domain.access.Grant;
+import dev.vez.domain.id.GroupId;
 import dev.vez.ports.api.ApiKeyInfo;
 import dev.vez.ports.api.ConfigEntry;
 import dev.vez.ports.api.QueueStats.SharedLimitStats;
@@ -20,13 +21,14 @@ public final class AdminResponses {
 
   private AdminResponses() {}
 
-  public static ListQueuesResponse queues(List<QueueSummary> queues) {
+  public static ListQueuesResponse queues(List<QueueSummary> queues, GroupId group) {
     Map<String, Long> depths =
         queues.stream().collect(Collectors.toMap(QueueSummary::name, QueueSummary::depth));
     ListQueuesResponse.Builder list = ListQueuesResponse.newBuilder();
     for (QueueSummary queue : queues) {
       list.addQueuesBuilder()
           .setName(queue.name())
+          .setGroup(WireTypes.groupName(group))
           .setPending(queue.depth() - queue.leased() - queue.delayed())
           .setRunning(queue.leased())
           .setScheduled(queue.delayed() - queue.retrying())

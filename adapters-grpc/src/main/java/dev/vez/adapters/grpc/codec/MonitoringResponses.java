@@ -1,5 +1,6 @@
 package dev.vez.adapters.grpc.codec;
 
+import dev.vez.domain.id.GroupId;
 import dev.vez.domain.queue.stats.QueueCounts;
 import dev.vez.ports.api.Diagnosis;
 import dev.vez.ports.api.Monitoring;
@@ -15,13 +16,35 @@ import dev.vez.protos.vez.v1.QueueOverview;
 import dev.vez.protos.vez.v1.RateHistory;
 import dev.vez.protos.vez.v1.TenantStatus;
 import dev.vez.protos.vez.v1.Worker;
+import java.util.Comparator;
+import java.util.List;
+import java.util.stream.Stream;
 
 /** Converts problems, rates and workers. */
 public final class MonitoringResponses {
 
+  /** The order of {@link Monitoring#overview}. */
+  public static final Comparator<QueueOverview> WORST_FIRST =
+      Comparator.comparing((QueueOverview row) -> !row.getProblem().getCritical())
+          .thenComparingInt(row -> rank(row.getProblem().getKind()))
+          .thenComparing(row -> row.getQueue().getName());
+
+  private static final List<ProblemKind> KINDS_WORST_FIRST =
+      Stream.of(Problem.Kind.values()).map(MonitoringResponses::kind).toList();
+
   private MonitoringResponses() {}
 
-  public static GetOverviewResponse overview(Monitoring.Overview overview) {
+  /** No problem, or one that only a newer node knows, comes last. */
+  private static int rank(ProblemKind kind) {
+    int index = KINDS_WORST_FIRST.indexOf(kind);
+    return index < 0 ? Integer.MAX_VALUE : index;
+  }
+
+  private static ProblemKind kind(Problem.Kind kind) {
+    return ProblemKind.valueOf("PROBLEM_KIND_" + kind.name());
+  }
+
+  public static GetOverviewResponse overview(Monitoring.Overview overview, GroupId group) {
     GetOverviewResponse.Builder response =
         GetOverviewResponse.newBuilder()
             .setTotalQueues(overview.total())
@@ -36,6 +59,7 @@ public final class MonitoringResponses {
       queue
           .getQueueBuilder()
           .setName(row.name())
+          .setGroup(WireTypes.groupName(group))
           .setPending(counts.pending())
           .setRunning(counts.leased())
           .setScheduled(counts.delayed() - counts.kinds().retrying())
@@ -99,7 +123,7 @@ public final class MonitoringResponses {
 
   private static dev.vez.protos.vez.v1.Problem problem(Problem problem) {
     return dev.vez.protos.vez.v1.Problem.newBuilder()
-        .setKind(ProblemKind.valueOf("PROBLEM_KIND_" + problem.kind().name()))
+        .setKind(kind(problem.kind()))
         .setCritical(problem.isCritical())
         .setSummary(problem.summary())
         .setTenant(problem.tenant())

@@ -2,6 +2,7 @@ package dev.vez.adapters.grpc.codec;
 
 import dev.vez.domain.config.Target;
 import dev.vez.domain.message.KeyClaim;
+import dev.vez.ports.api.GroupAdmin;
 import dev.vez.ports.result.Rejection;
 import dev.vez.protos.vez.v1.ErrorReason;
 import io.grpc.Status.Code;
@@ -30,6 +31,9 @@ record RejectionDetails(
 
   /** About the time needed to reach another node, or this one after a restart. */
   private static final long DRAINING_RETRY_MILLIS = 1_000;
+
+  /** The group has had no leader for longer than an election takes. */
+  private static final long GROUP_RETRY_MILLIS = 250;
 
   static RejectionDetails of(Rejection rejection) {
     return switch (rejection) {
@@ -90,6 +94,9 @@ record RejectionDetails(
               "message %s in queue \"%s\" was redelivered under a new lease",
               messageId,
               queue);
+      case Rejection.ResourceExhausted(var limit, var problem, _)
+          when limit.equals(GroupAdmin.LIMIT) ->
+          of(Code.RESOURCE_EXHAUSTED, ErrorReason.TOO_MANY_GROUPS, "%s", problem);
       case Rejection.ResourceExhausted(var limit, var problem, var retryAfterMillis) ->
           of(Code.RESOURCE_EXHAUSTED, ErrorReason.LIMIT_REACHED, "%s (limit: %s)", problem, limit)
               .retried(retryAfterMillis, "");
@@ -148,7 +155,7 @@ record RejectionDetails(
                   ErrorReason.NOT_LEADER,
                   "group \"%s\" has no reachable leader; try again, and see vez group list if this persists",
                   group)
-              .retried(NOT_LEADER_RETRY_MILLIS, "");
+              .retried(GROUP_RETRY_MILLIS, "");
       case Rejection.NotLeader notLeader ->
           of(
                   Code.UNAVAILABLE,

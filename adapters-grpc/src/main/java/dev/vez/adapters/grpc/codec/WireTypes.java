@@ -5,6 +5,7 @@ import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.MessageLite;
 import com.google.protobuf.Timestamp;
 import com.google.protobuf.UnsafeByteOperations;
+import dev.vez.domain.id.GroupId;
 import dev.vez.domain.message.Bytes;
 import dev.vez.ports.api.ConfigEntry;
 import dev.vez.ports.api.NewQueue;
@@ -171,5 +172,10 @@ public final class WireTypes {
   /** Converts an unsigned count. Values that do not fit into a long become the maximum. */
   public static long count(long unsigned) {
     return unsigned < 0 ? Long.MAX_VALUE : unsigned;
+  }
+
+  /** Returns the name of a Raft group in responses: empty for {@code default}. */
+  public static String groupName(GroupId group) {
+    return group.isDefault() ? "" : group.name();
   }
 }

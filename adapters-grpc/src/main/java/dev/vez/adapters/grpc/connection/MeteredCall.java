@@ -50,6 +50,9 @@ final class MeteredCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
   /** Guarded by this object. */
   private boolean isClosed;
 
+  /** Guarded by this object. */
+  private boolean hasHeaders;
+
   /**
    * Limits a call that is starting.
    *
@@ -172,9 +175,13 @@ final class MeteredCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
     RejectionStatus.of(memory.transportExceeded(isCertain)).close(this);
   }
 
+  /**
+   * Ignores all but the first call: a stream may send its headers before it has found its leader.
+   */
   @Override
   public synchronized void sendHeaders(Metadata headers) {
-    if (!isClosed) {
+    if (!isClosed && !hasHeaders) {
+      hasHeaders = true;
       super.sendHeaders(headers);
     }
   }

@@ -3,6 +3,7 @@ package dev.vez.adapters.grpc.server;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
 import dev.vez.adapters.grpc.codec.SettingsCodec;
+import dev.vez.adapters.grpc.codec.StatusText;
 import dev.vez.domain.config.Setting;
 import dev.vez.domain.hash.Sha256;
 import dev.vez.domain.id.MessageId;
@@ -15,6 +16,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.Stream;
 
 /**
@@ -72,6 +74,8 @@ record AuditedRequest(String target, List<String> detail) {
           MessageId.parse(place.split("\\.", 2)[0]).map(valid -> "message_id: " + valid).stream();
       case String path when name.equals("clear") && Setting.find(path) != null ->
           Stream.of("clear: " + path);
+      case String names when Set.of("queues", "limits", "group").contains(name) ->
+          Stream.of(name + ": " + StatusText.of(names));
       // It may be a secret.
       case String _ -> Stream.empty();
       case Object value -> Stream.of(name + ": " + value);

@@ -5,7 +5,6 @@ import dev.vez.adapters.grpc.codec.ParsedRequest;
 import dev.vez.adapters.grpc.connection.CallOrigin;
 import dev.vez.adapters.grpc.connection.Connections;
 import dev.vez.ports.api.Caller;
-import dev.vez.ports.api.ConfigAdmin;
 import dev.vez.ports.result.Result;
 import dev.vez.ports.runtime.Clock;
 import dev.vez.ports.telemetry.AuditEntry;
@@ -29,7 +28,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.Function;
+import java.util.function.BiFunction;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -60,7 +59,7 @@ final class Auditor implements ServerInterceptor {
   private static final int KINDS_MAX = 1_000;
 
   private final AuditLog log;
-  private final Function<Caller, ConfigAdmin> config;
+  private final BiFunction<Caller, String, CompletionStage<Result<String>>> config;
   private final Clock clock;
 
   // Guarded by the set.
@@ -70,7 +69,10 @@ final class Auditor implements ServerInterceptor {
   /**
    * @param config supplies each setting's value before a call changes it
    */
-  Auditor(AuditLog log, Function<Caller, ConfigAdmin> config, Clock clock) {
+  Auditor(
+      AuditLog log,
+      BiFunction<Caller, String, CompletionStage<Result<String>>> config,
+      Clock clock) {
     this.log = log;
     this.config = config;
     this.clock = clock;
@@ -205,8 +207,8 @@ final class Auditor implements ServerInterceptor {
     }
 
     private SettingChange changeOf(String key, String value) {
-      ConfigAdmin settings = config.apply(CallOrigin.of(this).caller());
-      return new SettingChange(key, settings.getConfig(key), value);
+
+      return new SettingChange(key, config.apply(CallOrigin.of(this).caller(), key), value);
     }
 
     @Override

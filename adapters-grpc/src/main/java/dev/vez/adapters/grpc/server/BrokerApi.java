@@ -2,9 +2,15 @@ package dev.vez.adapters.grpc.server;
 
 import dev.vez.adapters.grpc.call.CallRelay;
 import dev.vez.ports.api.Authentication;
+import dev.vez.ports.api.Caller;
+import dev.vez.ports.api.Route;
 import dev.vez.ports.api.UseCases;
 import dev.vez.ports.peers.ProgramVersion;
+import dev.vez.ports.result.Rejection;
+import dev.vez.ports.result.Result;
 import dev.vez.ports.telemetry.AuditLog;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
 import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -26,4 +32,13 @@ public record BrokerApi(
     boolean isOpen,
     @Nullable IntSupplier clusterNodes,
     AuditLog audit,
-    ProgramVersion version) {}
+    ProgramVersion version) {
+
+  /** Reads a configuration entry from this node's replica of its group; rejected without one. */
+  CompletionStage<Result<String>> localConfig(Caller caller, String key) {
+    return Optional.ofNullable(relay.router().groupOf(new Route.ToConfigKey(key)))
+        .flatMap(useCases::of)
+        .map(group -> group.config(caller).getConfig(key))
+        .orElseGet(() -> Result.completed(new Rejection.LeaderUnknown()));
+  }
+}

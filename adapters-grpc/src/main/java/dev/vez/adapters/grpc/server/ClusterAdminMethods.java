@@ -1,9 +1,11 @@
 package dev.vez.adapters.grpc.server;
 
+import static dev.vez.adapters.grpc.call.Routes.toDefault;
+
 import dev.vez.adapters.grpc.call.CallRelay;
+import dev.vez.adapters.grpc.call.CallScope;
 import dev.vez.adapters.grpc.call.MethodBindings;
 import dev.vez.adapters.grpc.call.OpenCallRegistry;
-import dev.vez.adapters.grpc.connection.CallOrigin;
 import dev.vez.ports.api.ClusterAdmin;
 import dev.vez.ports.api.ClusterStatus;
 import dev.vez.ports.api.UseCases;
@@ -28,7 +30,8 @@ final class ClusterAdminMethods {
   }
 
   ServerServiceDefinition bind(CallRelay relay, OpenCallRegistry calls) {
-    return new MethodBindings(new ClusterAdminGrpc.ClusterAdminImplBase() {}, relay, calls)
+    return new MethodBindings(
+            new ClusterAdminGrpc.ClusterAdminImplBase() {}, useCases, relay, calls)
         // Works without a leader, too.
         .unaryHere(
             ClusterAdminGrpc.getGetStatusMethod(),
@@ -36,18 +39,20 @@ final class ClusterAdminMethods {
             ClusterAdminMethods::status)
         .unary(
             ClusterAdminGrpc.getRemoveNodeMethod(),
+            toDefault(),
             (request, by) -> admin(by).removeNode(request.getNodeId()),
             _ -> RemoveNodeResponse.getDefaultInstance())
         .unary(
             ClusterAdminGrpc.getTransferLeadershipMethod(),
+            toDefault(),
             (request, by) -> admin(by).transferLeadership(request.getNodeId()),
             _ -> TransferLeadershipResponse.getDefaultInstance())
         .build();
   }
 
-  private ClusterAdmin admin(CallOrigin origin) {
+  private ClusterAdmin admin(CallScope by) {
     return useCases
-        .cluster(origin.caller())
+        .cluster(by.caller())
         .orElseThrow(() -> new IllegalStateException("This node is not part of a cluster"));
   }
 
@@ -67,19 +72,19 @@ final class ClusterAdminMethods {
       node.snapshotCopy().map(ClusterAdminMethods::progress).ifPresent(added::setSnapshotCopy);
       answer.addNodes(added);
     }
-    ClusterStatus.Group group = status.group();
-    return answer
-        .setGroup(
-            ClusterGroup.newBuilder()
-                .setLeaderNodeId(group.leaderNodeId())
-                .setTerm(group.term())
-                .addAllVoters(group.voters())
-                .addAllLearners(group.learners())
-                .setCommittedIndex(group.committedIndex())
-                .setWantedVoters(group.wantedVoters())
-                .addAllDivergedNodes(group.divergedNodes())
-                .addAllReplicas(
-                    group.replicas().stream().map(ClusterAdminMethods::replica).toList()))
+    return answer.setGroup(group(status.group())).build();
+  }
+
+  static ClusterGroup group(ClusterStatus.Group group) {
+    return ClusterGroup.newBuilder()
+        .setLeaderNodeId(group.leaderNodeId())
+        .setTerm(group.term())
+        .addAllVoters(group.voters())
+        .addAllLearners(group.learners())
+        .setCommittedIndex(group.committedIndex())
+        .setWantedVoters(group.wantedVoters())
+        .addAllDivergedNodes(group.divergedNodes())
+        .addAllReplicas(group.replicas().stream().map(ClusterAdminMethods::replica).toList())
         .build();
   }
 

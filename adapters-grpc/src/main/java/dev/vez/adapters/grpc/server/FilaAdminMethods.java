@@ -1,26 +1,35 @@
 package dev.vez.adapters.grpc.server;
 
+import static dev.vez.adapters.grpc.call.GroupQuery.merging;
+import static dev.vez.adapters.grpc.call.Routes.byKey;
+import static dev.vez.adapters.grpc.call.Routes.byQueue;
+import static dev.vez.adapters.grpc.call.Routes.toDefault;
+
 import dev.vez.adapters.grpc.call.CallRelay;
+import dev.vez.adapters.grpc.call.CallScope;
 import dev.vez.adapters.grpc.call.MethodBindings;
 import dev.vez.adapters.grpc.call.OpenCallRegistry;
 import dev.vez.adapters.grpc.codec.ApiKeyTypes;
+import dev.vez.adapters.grpc.codec.MergedLists;
 import dev.vez.adapters.grpc.codec.WireTypes;
-import dev.vez.adapters.grpc.connection.CallOrigin;
-import dev.vez.ports.api.ApiKeyAdmin;
-import dev.vez.ports.api.ConfigAdmin;
-import dev.vez.ports.api.QueueAdmin;
 import dev.vez.ports.api.Redrive;
 import dev.vez.ports.api.UseCases;
 import dev.vez.ports.result.Done;
 import dev.vez.ports.result.Result;
+import dev.vez.protos.fila.v1.CreateQueueRequest;
 import dev.vez.protos.fila.v1.CreateQueueResponse;
+import dev.vez.protos.fila.v1.DeleteQueueRequest;
 import dev.vez.protos.fila.v1.DeleteQueueResponse;
 import dev.vez.protos.fila.v1.FilaAdminGrpc;
+import dev.vez.protos.fila.v1.GetConfigRequest;
 import dev.vez.protos.fila.v1.GetConfigResponse;
+import dev.vez.protos.fila.v1.GetStatsRequest;
+import dev.vez.protos.fila.v1.RedriveRequest;
 import dev.vez.protos.fila.v1.RedriveResponse;
 import dev.vez.protos.fila.v1.RevokeApiKeyResponse;
 import dev.vez.protos.fila.v1.SetAclRequest;
 import dev.vez.protos.fila.v1.SetAclResponse;
+import dev.vez.protos.fila.v1.SetConfigRequest;
 import dev.vez.protos.fila.v1.SetConfigResponse;
 import io.grpc.ServerServiceDefinition;
 import java.util.concurrent.CompletionStage;
@@ -41,47 +50,55 @@ public final class FilaAdminMethods {
   }
 
   public ServerServiceDefinition bind(CallRelay relay, OpenCallRegistry calls) {
-    return new MethodBindings(new FilaAdminGrpc.FilaAdminImplBase() {}, relay, calls)
+    return new MethodBindings(new FilaAdminGrpc.FilaAdminImplBase() {}, useCases, relay, calls)
         .unary(
             FilaAdminGrpc.getCreateQueueMethod(),
-            (request, by) -> queues(by).createQueue(WireTypes.newQueue(request)),
+            byQueue(CreateQueueRequest::getName),
+            (request, by) -> by.queues().createQueue(WireTypes.newQueue(request)),
             name -> CreateQueueResponse.newBuilder().setQueueId(name).build())
         .unary(
             FilaAdminGrpc.getDeleteQueueMethod(),
-            (request, by) -> queues(by).deleteQueue(request.getQueue()),
+            byQueue(DeleteQueueRequest::getQueue),
+            (request, by) -> by.queues().deleteQueue(request.getQueue()),
             _ -> DeleteQueueResponse.getDefaultInstance())
         .unaryLong(
             FilaAdminGrpc.getRedriveMethod(),
+            byQueue(RedriveRequest::getDlqQueue),
             (request, by) ->
-                queues(by)
+                by.queues()
                     .redrive(
                         Redrive.ofFila(request.getDlqQueue(), WireTypes.count(request.getCount()))),
             messages -> RedriveResponse.newBuilder().setRedriven(messages).build())
-        .unary(
+        .list(
             FilaAdminGrpc.getListQueuesMethod(),
-            (_, by) -> queues(by).listQueues(),
-            queues -> WireTypes.queueList(queues, clusterNodes.getAsInt()))
+            merging(MergedLists::filaQueues),
+            (_, by) -> by.queues().listQueues(),
+            (queues, _) -> WireTypes.queueList(queues, clusterNodes.getAsInt()))
         .unary(
             FilaAdminGrpc.getGetStatsMethod(),
-            (request, by) -> queues(by).queueStats(request.getQueue()),
+            byQueue(GetStatsRequest::getQueue),
+            (request, by) -> by.queues().queueStats(request.getQueue()),
             WireTypes::stats)
         .unary(
             FilaAdminGrpc.getSetConfigMethod(),
-            (request, by) -> config(by).setConfig(request.getKey(), request.getValue()),
+            byKey(SetConfigRequest::getKey),
+            (request, by) -> by.config().setConfig(request.getKey(), request.getValue()),
             _ -> SetConfigResponse.getDefaultInstance())
         .unary(
             FilaAdminGrpc.getGetConfigMethod(),
-            (request, by) -> config(by).getConfig(request.getKey()),
+            byKey(GetConfigRequest::getKey),
+            (request, by) -> by.config().getConfig(request.getKey()),
             value -> GetConfigResponse.newBuilder().setValue(value).build())
-        .unary(
+        .list(
             FilaAdminGrpc.getListConfigMethod(),
-            (request, by) -> config(by).listConfig(request.getPrefix()),
-            WireTypes::configList)
+            merging(MergedLists::filaConfig),
+            (request, by) -> by.config().listConfig(request.getPrefix()),
+            (entries, _) -> WireTypes.configList(entries))
         // Not relayed, so that the new key is not sent to another node.
         .unaryHere(
             FilaAdminGrpc.getCreateApiKeyMethod(),
             (request, by) ->
-                apiKeys(by)
+                by.apiKeys()
                     .create(
                         request.getName(),
                         WireTypes.count(request.getExpiresAtMs()),
@@ -90,34 +107,30 @@ public final class FilaAdminMethods {
             ApiKeyTypes::created)
         .unary(
             FilaAdminGrpc.getRevokeApiKeyMethod(),
-            (request, by) -> apiKeys(by).revoke(request.getKeyId()),
+            toDefault(),
+            (request, by) -> by.apiKeys().revoke(request.getKeyId()),
             _ -> RevokeApiKeyResponse.getDefaultInstance())
         .unary(
-            FilaAdminGrpc.getListApiKeysMethod(), (_, by) -> apiKeys(by).list(), ApiKeyTypes::list)
+            FilaAdminGrpc.getListApiKeysMethod(),
+            toDefault(),
+            (_, by) -> by.apiKeys().list(),
+            ApiKeyTypes::list)
         .unary(
-            FilaAdminGrpc.getSetAclMethod(), this::setAcl, _ -> SetAclResponse.getDefaultInstance())
+            FilaAdminGrpc.getSetAclMethod(),
+            toDefault(),
+            this::setAcl,
+            _ -> SetAclResponse.getDefaultInstance())
         .unary(
             FilaAdminGrpc.getGetAclMethod(),
-            (request, by) -> apiKeys(by).find(request.getKeyId()),
+            toDefault(),
+            (request, by) -> by.apiKeys().find(request.getKeyId()),
             ApiKeyTypes::acl)
         .build();
   }
 
-  private QueueAdmin queues(CallOrigin by) {
-    return useCases.queues(by.caller());
-  }
-
-  private ConfigAdmin config(CallOrigin by) {
-    return useCases.config(by.caller());
-  }
-
-  private ApiKeyAdmin apiKeys(CallOrigin by) {
-    return useCases.apiKeys(by.caller());
-  }
-
-  private CompletionStage<Result<Done>> setAcl(SetAclRequest request, CallOrigin by) {
+  private CompletionStage<Result<Done>> setAcl(SetAclRequest request, CallScope by) {
     return ApiKeyTypes.setPermissions(
-        apiKeys(by),
+        by.apiKeys(),
         request.getKeyId(),
         request.getPermissionsList().stream().map(ApiKeyTypes::permission).toList());
   }

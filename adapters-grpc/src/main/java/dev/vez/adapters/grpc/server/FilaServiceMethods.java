@@ -1,12 +1,14 @@
 package dev.vez.adapters.grpc.server;
 
+import static dev.vez.adapters.grpc.call.Routes.byQueue;
+
 import dev.vez.adapters.grpc.call.CallRelay;
+import dev.vez.adapters.grpc.call.CallScope;
 import dev.vez.adapters.grpc.call.ConsumeStream;
 import dev.vez.adapters.grpc.call.DeliveredLeases;
 import dev.vez.adapters.grpc.call.MethodBindings;
 import dev.vez.adapters.grpc.call.OpenCallRegistry;
 import dev.vez.adapters.grpc.codec.ParsedRequest.Understood;
-import dev.vez.adapters.grpc.connection.CallOrigin;
 import dev.vez.domain.id.LeaseId;
 import dev.vez.domain.id.MessageId;
 import dev.vez.domain.message.LeasedMessage;
@@ -22,6 +24,7 @@ import dev.vez.ports.result.Result;
 import dev.vez.ports.runtime.Clock;
 import dev.vez.protos.fila.v1.AckRequest;
 import dev.vez.protos.fila.v1.AckResponse;
+import dev.vez.protos.fila.v1.ConsumeRequest;
 import dev.vez.protos.fila.v1.EnqueueRequest;
 import dev.vez.protos.fila.v1.EnqueueResponse;
 import dev.vez.protos.fila.v1.FilaServiceGrpc;
@@ -46,35 +49,37 @@ public final class FilaServiceMethods {
   }
 
   public ServerServiceDefinition bind(CallRelay relay, OpenCallRegistry calls, Clock clock) {
-    return new MethodBindings(new FilaServiceGrpc.FilaServiceImplBase() {}, relay, calls)
+    return new MethodBindings(new FilaServiceGrpc.FilaServiceImplBase() {}, useCases, relay, calls)
             .unaryEncoded(
                 FilaServiceGrpc.getEnqueueMethod(),
+                byQueue(EnqueueRequest::getQueue),
                 this::enqueue,
                 id -> EnqueueResponse.newBuilder().setMessageId(id.toString()).build())
             .stream(
                 FilaServiceGrpc.getConsumeMethod(),
-                call ->
-                    new ConsumeStream(
-                        call,
-                        useCases.messaging(CallOrigin.of(call).caller()),
-                        CONSUME_WINDOW,
-                        leases,
-                        calls,
-                        clock))
-            .unary(FilaServiceGrpc.getAckMethod(), this::ack, _ -> AckResponse.getDefaultInstance())
+                byQueue(ConsumeRequest::getQueue),
+                (call, by) ->
+                    new ConsumeStream(call, by.messaging(), CONSUME_WINDOW, leases, calls, clock))
             .unary(
-                FilaServiceGrpc.getNackMethod(), this::nack, _ -> NackResponse.getDefaultInstance())
+                FilaServiceGrpc.getAckMethod(),
+                byQueue(AckRequest::getQueue),
+                this::ack,
+                _ -> AckResponse.getDefaultInstance())
+            .unary(
+                FilaServiceGrpc.getNackMethod(),
+                byQueue(NackRequest::getQueue),
+                this::nack,
+                _ -> NackResponse.getDefaultInstance())
             .build();
   }
 
   private CompletionStage<Result<MessageId>> enqueue(
-      Understood<EnqueueRequest> arrived, CallOrigin origin) {
+      Understood<EnqueueRequest> arrived, CallScope by) {
     PublishInput.Message message =
         new PublishInput.Message(
             MessageContent.ofFilaRequest(arrived.encoded()), /* idempotencyKey= */ "");
-    return useCases
-        .messaging(origin.caller())
-        .publish(PublishInput.of(arrived.request().getQueue(), message, origin.connection()))
+    return by.messaging()
+        .publish(PublishInput.of(arrived.request().getQueue(), message, by.origin().connection()))
         .thenApply(result -> Result.single(result).map(PublishedMessage::id));
   }
 
@@ -82,13 +87,13 @@ public final class FilaServiceMethods {
    * Applies to whichever lease is active. An ack says that the work is done, so it removes the
    * message even if it has been delivered to another consumer meanwhile.
    */
-  private CompletionStage<Result<Settled>> ack(AckRequest request, CallOrigin origin) {
+  private CompletionStage<Result<Settled>> ack(AckRequest request, CallScope by) {
     return settle(
         request.getQueue(),
         request.getMessageId(),
-        origin,
+        by,
         id -> {
-          leases.remove(origin.connection(), id);
+          leases.remove(by.origin().connection(), id);
           return new Settlement.Ack(new LeasedMessage(id, LeaseId.NONE));
         });
   }
@@ -98,26 +103,23 @@ public final class FilaServiceMethods {
    * take the message from its current consumer. A connection that did not get the message nacks
    * whichever lease is active, because it may act for the consumer.
    */
-  private CompletionStage<Result<Settled>> nack(NackRequest request, CallOrigin origin) {
+  private CompletionStage<Result<Settled>> nack(NackRequest request, CallScope by) {
     return settle(
         request.getQueue(),
         request.getMessageId(),
-        origin,
+        by,
         id ->
             new Settlement.Nack(
-                new LeasedMessage(id, leases.find(origin.connection(), id)), request.getError()));
+                new LeasedMessage(id, leases.find(by.origin().connection(), id)),
+                request.getError()));
   }
 
   private CompletionStage<Result<Settled>> settle(
-      String queue,
-      String messageId,
-      CallOrigin origin,
-      Function<MessageId, Settlement> settlement) {
+      String queue, String messageId, CallScope by, Function<MessageId, Settlement> settlement) {
     return MessageId.parse(messageId)
         .map(
             id ->
-                useCases
-                    .messaging(origin.caller())
+                by.messaging()
                     .settle(SettleInput.of(queue, settlement.apply(id)))
                     .thenApply(Result::single))
         .orElseGet(

@@ -149,7 +149,7 @@ public final class GrpcServer implements AutoCloseable {
     services.add(SmallRequests.of(servingStatus.service().bindService()));
     services.forEach(builder::addService);
     builder.addService(SmallRequests.of(ProtoReflectionServiceV1.newInstance().bindService()));
-    Auditor auditor = new Auditor(api.audit(), api.useCases()::config, clock);
+    Auditor auditor = new Auditor(api.audit(), api::localConfig, clock);
     List<ServerInterceptor> ofClients = new ArrayList<>(interceptors);
     Authenticator authenticator =
         new Authenticator(

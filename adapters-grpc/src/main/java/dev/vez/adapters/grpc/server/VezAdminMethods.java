@@ -1,25 +1,30 @@
 package dev.vez.adapters.grpc.server;
 
+import static dev.vez.adapters.grpc.call.GroupQuery.merging;
+import static dev.vez.adapters.grpc.call.Routes.byGroup;
+import static dev.vez.adapters.grpc.call.Routes.byKey;
+import static dev.vez.adapters.grpc.call.Routes.byQueue;
+import static dev.vez.adapters.grpc.call.Routes.byTarget;
+import static dev.vez.adapters.grpc.call.Routes.toDefault;
+
 import dev.vez.adapters.grpc.call.CallRelay;
+import dev.vez.adapters.grpc.call.CallScope;
+import dev.vez.adapters.grpc.call.MergedOverview;
 import dev.vez.adapters.grpc.call.MethodBindings;
 import dev.vez.adapters.grpc.call.OpenCallRegistry;
 import dev.vez.adapters.grpc.codec.AdminResponses;
 import dev.vez.adapters.grpc.codec.ApiKeyTypes;
 import dev.vez.adapters.grpc.codec.ExplainResponses;
 import dev.vez.adapters.grpc.codec.MaintenanceTypes;
+import dev.vez.adapters.grpc.codec.MergedLists;
 import dev.vez.adapters.grpc.codec.MonitoringResponses;
 import dev.vez.adapters.grpc.codec.SettingsCodec;
 import dev.vez.adapters.grpc.codec.WireTypes;
-import dev.vez.adapters.grpc.connection.CallOrigin;
 import dev.vez.domain.command.ChangeMessage;
 import dev.vez.domain.config.SettingsChange;
 import dev.vez.domain.config.Target;
-import dev.vez.ports.api.ApiKeyAdmin;
 import dev.vez.ports.api.Checkpoints;
-import dev.vez.ports.api.ConfigAdmin;
 import dev.vez.ports.api.Purge;
-import dev.vez.ports.api.QueueAdmin;
-import dev.vez.ports.api.QueueMaintenance;
 import dev.vez.ports.api.Redrive;
 import dev.vez.ports.api.SettingsAdmin;
 import dev.vez.ports.api.UseCases;
@@ -30,20 +35,36 @@ import dev.vez.ports.result.Result;
 import dev.vez.protos.vez.v1.Checkpoint;
 import dev.vez.protos.vez.v1.CheckpointFile;
 import dev.vez.protos.vez.v1.CreateApiKeyResponse;
+import dev.vez.protos.vez.v1.CreateCheckpointRequest;
+import dev.vez.protos.vez.v1.DeclareRequest;
+import dev.vez.protos.vez.v1.DeleteQueueRequest;
 import dev.vez.protos.vez.v1.DeleteQueueResponse;
+import dev.vez.protos.vez.v1.DescribeQueuesRequest;
 import dev.vez.protos.vez.v1.DisableAuthenticationResponse;
+import dev.vez.protos.vez.v1.ExplainRequest;
+import dev.vez.protos.vez.v1.GetConfigRequest;
 import dev.vez.protos.vez.v1.GetConfigResponse;
+import dev.vez.protos.vez.v1.GetRekeyProgressRequest;
+import dev.vez.protos.vez.v1.ListLanesRequest;
 import dev.vez.protos.vez.v1.ListSettingsRequest;
 import dev.vez.protos.vez.v1.MessageRequest;
 import dev.vez.protos.vez.v1.MessageResponse;
+import dev.vez.protos.vez.v1.OverrideRequest;
+import dev.vez.protos.vez.v1.PauseLaneRequest;
 import dev.vez.protos.vez.v1.PauseLaneResponse;
+import dev.vez.protos.vez.v1.PeekMessagesRequest;
+import dev.vez.protos.vez.v1.PreviewScriptRequest;
+import dev.vez.protos.vez.v1.PurgeMessagesRequest;
 import dev.vez.protos.vez.v1.PurgeMessagesResponse;
+import dev.vez.protos.vez.v1.ReadCheckpointRequest;
 import dev.vez.protos.vez.v1.ReadCheckpointResponse;
 import dev.vez.protos.vez.v1.RedriveRequest;
 import dev.vez.protos.vez.v1.RedriveResponse;
 import dev.vez.protos.vez.v1.RevokeApiKeyResponse;
+import dev.vez.protos.vez.v1.SetConfigRequest;
 import dev.vez.protos.vez.v1.SetConfigResponse;
 import dev.vez.protos.vez.v1.SetPermissionsResponse;
+import dev.vez.protos.vez.v1.StartRekeyRequest;
 import dev.vez.protos.vez.v1.Version;
 import dev.vez.protos.vez.v1.VezAdminGrpc;
 import io.grpc.ServerServiceDefinition;
@@ -67,15 +88,18 @@ final class VezAdminMethods {
   }
 
   ServerServiceDefinition bind(CallRelay relay, OpenCallRegistry calls) {
-    return new MethodBindings(new VezAdminGrpc.VezAdminImplBase() {}, relay, calls)
-        .unary(
+    return GroupAdminMethods.addTo(
+            new MethodBindings(new VezAdminGrpc.VezAdminImplBase() {}, useCases, relay, calls))
+        .list(
             VezAdminGrpc.getListQueuesMethod(),
-            (_, by) -> queues(by).listQueues(),
+            merging(MergedLists::queues),
+            (_, by) -> by.queues().listQueues(),
             AdminResponses::queues)
-        .unary(
+        .list(
             VezAdminGrpc.getGetOverviewMethod(),
+            new MergedOverview(calls),
             (request, by) ->
-                useCases
+                by.useCases()
                     .monitoring(by.caller())
                     .overview(
                         queue -> queue.contains(request.getNameContains()),
@@ -85,66 +109,82 @@ final class VezAdminMethods {
         // Answered locally, so that it works without a leader.
         .unaryHere(
             VezAdminGrpc.getGetHealthMethod(),
-            (_, by) -> useCases.monitoring(by.caller()).health(),
+            (_, by) -> by.useCases().monitoring(by.caller()).health(),
             MonitoringResponses::health)
         .unary(
             VezAdminGrpc.getRetryMessageMethod(),
+            byQueue(MessageRequest::getQueue),
             changing(ChangeMessage.Action.RETRY),
             _ -> MessageResponse.getDefaultInstance())
         .unary(
             VezAdminGrpc.getRedriveMessageMethod(),
+            byQueue(MessageRequest::getQueue),
             changing(ChangeMessage.Action.REDRIVE),
             _ -> MessageResponse.getDefaultInstance())
         .unary(
             VezAdminGrpc.getDeleteMessageMethod(),
+            byQueue(MessageRequest::getQueue),
             changing(ChangeMessage.Action.DELETE),
             _ -> MessageResponse.getDefaultInstance())
         .unary(
             VezAdminGrpc.getDeleteQueueMethod(),
-            (request, by) -> queues(by).deleteQueue(request.getQueue()),
+            byQueue(DeleteQueueRequest::getQueue),
+            (request, by) -> by.queues().deleteQueue(request.getQueue()),
             _ -> DeleteQueueResponse.getDefaultInstance())
-        .unary(
+        .list(
             VezAdminGrpc.getListSharedLimitsMethod(),
-            (_, by) -> queues(by).sharedLimits(),
-            AdminResponses::sharedLimits)
+            merging(MergedLists::sharedLimits),
+            (_, by) -> by.queues().sharedLimits(),
+            (limits, _) -> AdminResponses.sharedLimits(limits))
         .unaryLong(
             VezAdminGrpc.getRedriveMethod(),
-            (request, by) -> queues(by).redrive(redrive(request)),
+            byQueue(RedriveRequest::getDeadLetterQueue),
+            (request, by) -> by.queues().redrive(redrive(request)),
             messages -> RedriveResponse.newBuilder().setRedriven(messages).build())
         .unary(
             VezAdminGrpc.getDeclareMethod(),
+            byTarget(DeclareRequest::getTarget),
             (request, by) -> change(SettingsCodec.change(request), request.getDryRun(), by),
             SettingsCodec::view)
         .unary(
             VezAdminGrpc.getOverrideMethod(),
+            byTarget(OverrideRequest::getTarget),
             (request, by) -> change(SettingsCodec.change(request), request.getDryRun(), by),
             SettingsCodec::view)
         .unary(
             VezAdminGrpc.getGetSettingsMethod(),
-            (request, by) -> Result.flatten(SettingsCodec.target(request).map(settings(by)::get)),
+            byTarget(target -> target),
+            (request, by) -> Result.flatten(SettingsCodec.target(request).map(by.settings()::get)),
             SettingsCodec::view)
-        .unary(VezAdminGrpc.getListSettingsMethod(), this::listSettings, SettingsCodec::page)
-        .unary(
+        .list(
+            VezAdminGrpc.getListSettingsMethod(),
+            merging(ListSettingsRequest::getQueue, MergedLists::settings),
+            this::listSettings,
+            (page, _) -> SettingsCodec.page(page))
+        .list(
             VezAdminGrpc.getDescribeQueuesMethod(),
-            (request, by) -> settings(by).describe(request.getQueue(), request.getCounts()),
-            SettingsCodec::descriptions)
+            merging(DescribeQueuesRequest::getQueue, MergedLists::descriptions),
+            (request, by) -> by.settings().describe(request.getQueue(), request.getCounts()),
+            (queues, _) -> SettingsCodec.descriptions(queues))
         .unaryHere(
             VezAdminGrpc.getDescribeSettingsMethod(),
             (_, _) -> CompletableFuture.completedFuture(Result.accepted(SettingsCodec.table())),
             table -> table)
         .unary(
             VezAdminGrpc.getExplainMethod(),
+            byQueue(ExplainRequest::getQueue),
             (request, by) ->
                 request.getLongestWaitFirst() && !request.hasTenant()
-                    ? queues(by).explainLongestWaits(request.getQueue())
-                    : queues(by)
+                    ? by.queues().explainLongestWaits(request.getQueue())
+                    : by.queues()
                         .explain(
                             request.getQueue(), request.hasTenant() ? request.getTenant() : null),
             ExplainResponses::of)
         .unary(
             VezAdminGrpc.getPeekMessagesMethod(),
+            byQueue(PeekMessagesRequest::getQueue),
             (request, by) ->
-                maintenance(by)
+                by.maintenance()
                     .peek(MaintenanceTypes.peek(request))
                     .thenApply(
                         result ->
@@ -152,8 +192,9 @@ final class VezAdminMethods {
             response -> response)
         .unaryLong(
             VezAdminGrpc.getPurgeMessagesMethod(),
+            byQueue(PurgeMessagesRequest::getQueue),
             (request, by) ->
-                maintenance(by)
+                by.maintenance()
                     .purge(
                         new Purge(
                             request.getQueue(),
@@ -164,8 +205,9 @@ final class VezAdminMethods {
             purged -> PurgeMessagesResponse.newBuilder().setPurged(purged).build())
         .unary(
             VezAdminGrpc.getListLanesMethod(),
+            byQueue(ListLanesRequest::getQueue),
             (request, by) ->
-                maintenance(by)
+                by.maintenance()
                     .lanes(
                         request.getQueue(),
                         request.getTenant(),
@@ -174,8 +216,9 @@ final class VezAdminMethods {
             ExplainResponses::lanes)
         .unary(
             VezAdminGrpc.getPauseLaneMethod(),
+            byQueue(PauseLaneRequest::getQueue),
             (request, by) ->
-                maintenance(by)
+                by.maintenance()
                     .pauseLane(
                         request.getQueue(),
                         request.getTenant(),
@@ -184,16 +227,19 @@ final class VezAdminMethods {
             _ -> PauseLaneResponse.getDefaultInstance())
         .unary(
             VezAdminGrpc.getStartRekeyMethod(),
-            (request, by) -> maintenance(by).startRekey(request.getQueue()),
+            byQueue(StartRekeyRequest::getQueue),
+            (request, by) -> by.maintenance().startRekey(request.getQueue()),
             MaintenanceTypes::progress)
         .unary(
             VezAdminGrpc.getGetRekeyProgressMethod(),
-            (request, by) -> maintenance(by).rekeyProgress(request.getQueue()),
+            byQueue(GetRekeyProgressRequest::getQueue),
+            (request, by) -> by.maintenance().rekeyProgress(request.getQueue()),
             MaintenanceTypes::progress)
         .unary(
             VezAdminGrpc.getPreviewScriptMethod(),
+            byQueue(PreviewScriptRequest::getQueue),
             (request, by) ->
-                maintenance(by)
+                by.maintenance()
                     .previewScript(
                         request.getQueue(),
                         request.getOnEnqueueScript(),
@@ -201,9 +247,10 @@ final class VezAdminMethods {
             MaintenanceTypes::previews)
         .unaryLong(
             VezAdminGrpc.getCreateCheckpointMethod(),
+            byGroup(CreateCheckpointRequest::getGroup),
             (request, by) ->
                 request.getRecordsVersion()
-                    ? useCases.checkpoints(by.caller()).create()
+                    ? by.useCases().checkpoints(by.caller()).create()
                     : CompletableFuture.completedFuture(olderCommandLine()),
             this::checkpoint)
         .unaryHere(
@@ -212,28 +259,32 @@ final class VezAdminMethods {
             answer -> answer)
         .unary(
             VezAdminGrpc.getReadCheckpointMethod(),
+            byGroup(ReadCheckpointRequest::getGroup),
             (request, by) ->
-                useCases
+                by.useCases()
                     .checkpoints(by.caller())
                     .read(request.getId(), request.getFile(), request.getOffset()),
             part -> ReadCheckpointResponse.newBuilder().setContent(WireTypes.shared(part)).build())
         .unary(
             VezAdminGrpc.getSetConfigMethod(),
-            (request, by) -> config(by).setConfig(request.getKey(), request.getValue()),
+            byKey(SetConfigRequest::getKey),
+            (request, by) -> by.config().setConfig(request.getKey(), request.getValue()),
             _ -> SetConfigResponse.getDefaultInstance())
         .unary(
             VezAdminGrpc.getGetConfigMethod(),
-            (request, by) -> config(by).getConfig(request.getKey()),
+            byKey(GetConfigRequest::getKey),
+            (request, by) -> by.config().getConfig(request.getKey()),
             value -> GetConfigResponse.newBuilder().setValue(value).build())
-        .unary(
+        .list(
             VezAdminGrpc.getListConfigMethod(),
-            (request, by) -> config(by).listConfig(request.getPrefix(), request.getStartAfter()),
-            AdminResponses::config)
+            merging(MergedLists::config),
+            (request, by) -> by.config().listConfig(request.getPrefix(), request.getStartAfter()),
+            (entries, _) -> AdminResponses.config(entries))
         // Not relayed, so that the new key is not sent to another node.
         .unaryHere(
             VezAdminGrpc.getCreateApiKeyMethod(),
             (request, by) ->
-                apiKeys(by)
+                by.apiKeys()
                     .create(
                         request.getName(),
                         WireTypes.count(request.getExpiresAtMs()),
@@ -242,53 +293,41 @@ final class VezAdminMethods {
             key -> CreateApiKeyResponse.newBuilder().setKeyId(key.id()).setKey(key.token()).build())
         .unary(
             VezAdminGrpc.getSetPermissionsMethod(),
+            toDefault(),
             (request, by) ->
                 ApiKeyTypes.setPermissions(
-                    apiKeys(by), request.getKeyId(), request.getPermissionsList()),
+                    by.apiKeys(), request.getKeyId(), request.getPermissionsList()),
             _ -> SetPermissionsResponse.getDefaultInstance())
         .unary(
             VezAdminGrpc.getListApiKeysMethod(),
-            (_, by) -> apiKeys(by).list(),
+            toDefault(),
+            (_, by) -> by.apiKeys().list(),
             AdminResponses::apiKeys)
         .unary(
             VezAdminGrpc.getRevokeApiKeyMethod(),
-            (request, by) -> apiKeys(by).revoke(request.getKeyId()),
+            toDefault(),
+            (request, by) -> by.apiKeys().revoke(request.getKeyId()),
             _ -> RevokeApiKeyResponse.getDefaultInstance())
         .unary(
             VezAdminGrpc.getDisableAuthenticationMethod(),
-            (_, by) -> apiKeys(by).disableAuthentication(),
+            toDefault(),
+            (_, by) -> by.apiKeys().disableAuthentication(),
             _ -> DisableAuthenticationResponse.getDefaultInstance())
         .build();
   }
 
   private MethodBindings.UseCase<MessageRequest, Done> changing(ChangeMessage.Action action) {
     return (request, by) ->
-        maintenance(by).changeMessage(request.getQueue(), request.getPlace(), action);
-  }
-
-  private QueueAdmin queues(CallOrigin by) {
-    return useCases.queues(by.caller());
-  }
-
-  private ConfigAdmin config(CallOrigin by) {
-    return useCases.config(by.caller());
-  }
-
-  private ApiKeyAdmin apiKeys(CallOrigin by) {
-    return useCases.apiKeys(by.caller());
-  }
-
-  private SettingsAdmin settings(CallOrigin by) {
-    return useCases.settings(by.caller());
+        by.maintenance().changeMessage(request.getQueue(), request.getPlace(), action);
   }
 
   private CompletionStage<Result<SettingsAdmin.View>> change(
-      Result<SettingsChange> change, boolean isDryRun, CallOrigin by) {
-    return Result.flatten(change.map(valid -> settings(by).change(valid, isDryRun)));
+      Result<SettingsChange> change, boolean isDryRun, CallScope by) {
+    return Result.flatten(change.map(valid -> by.settings().change(valid, isDryRun)));
   }
 
   private CompletionStage<Result<SettingsAdmin.Page>> listSettings(
-      ListSettingsRequest request, CallOrigin by) {
+      ListSettingsRequest request, CallScope by) {
     if (request.getOnlyLimits() && !request.getQueue().isEmpty()) {
       return CompletableFuture.completedFuture(
           Result.rejected(
@@ -296,15 +335,11 @@ final class VezAdminMethods {
                   "only_limits",
                   "Cannot be combined with queue, because shared limits do not belong to a queue")));
     }
-    return settings(by)
+    return by.settings()
         .list(
             request.getQueue(),
             target -> !request.getOnlyLimits() || target.kind() == Target.Kind.LIMIT,
             request.getPageToken());
-  }
-
-  private QueueMaintenance maintenance(CallOrigin by) {
-    return useCases.maintenance(by.caller());
   }
 
   private static Redrive redrive(RedriveRequest request) {

@@ -1,6 +1,9 @@
 package dev.vez.adapters.grpc.server;
 
+import static dev.vez.adapters.grpc.call.Routes.byQueue;
+
 import dev.vez.adapters.grpc.call.CallRelay;
+import dev.vez.adapters.grpc.call.CallScope;
 import dev.vez.adapters.grpc.call.MethodBindings;
 import dev.vez.adapters.grpc.call.OpenCallRegistry;
 import dev.vez.adapters.grpc.call.PublishStream;
@@ -11,30 +14,35 @@ import dev.vez.adapters.grpc.codec.LookupCodec;
 import dev.vez.adapters.grpc.codec.ParsedRequest.Understood;
 import dev.vez.adapters.grpc.codec.PublishCodec;
 import dev.vez.adapters.grpc.codec.SettleCodec;
-import dev.vez.adapters.grpc.connection.CallOrigin;
+import dev.vez.adapters.grpc.codec.WireTypes;
 import dev.vez.domain.command.CancelMessages;
+import dev.vez.domain.id.GroupId;
 import dev.vez.domain.id.MessageId;
+import dev.vez.ports.api.CallRouter;
+import dev.vez.ports.api.Caller;
 import dev.vez.ports.api.CancelRequest;
-import dev.vez.ports.api.Messaging;
 import dev.vez.ports.api.UseCases;
 import dev.vez.ports.delivery.SettleInput;
 import dev.vez.ports.result.Done;
 import dev.vez.ports.result.Rejection;
 import dev.vez.ports.result.Result;
 import dev.vez.ports.runtime.Clock;
+import dev.vez.protos.vez.v1.CancelAllRequest;
 import dev.vez.protos.vez.v1.CancelAllResponse;
 import dev.vez.protos.vez.v1.CancelResponse;
 import dev.vez.protos.vez.v1.CancelResult;
 import dev.vez.protos.vez.v1.CloseBatchResponse;
+import dev.vez.protos.vez.v1.FindGroupsResponse;
+import dev.vez.protos.vez.v1.LookupRequest;
 import dev.vez.protos.vez.v1.PublishRequest;
 import dev.vez.protos.vez.v1.PublishResponse;
+import dev.vez.protos.vez.v1.ReceiveRequest;
 import dev.vez.protos.vez.v1.SettleRequest;
 import dev.vez.protos.vez.v1.SettleResponse;
 import dev.vez.protos.vez.v1.StopJobRequest;
 import dev.vez.protos.vez.v1.StopJobResponse;
 import dev.vez.protos.vez.v1.VezServiceGrpc;
 import io.grpc.Context;
-import io.grpc.ServerCall;
 import io.grpc.ServerServiceDefinition;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -42,6 +50,8 @@ import java.util.concurrent.CompletionStage;
 
 /** The methods of {@code vez.v1.VezService}: publishing, consuming and cancelling. */
 final class VezServiceMethods {
+
+  private static final int FIND_GROUPS_MAX = 100;
 
   private final UseCases useCases;
   private final int maxPublishBytes;
@@ -55,18 +65,28 @@ final class VezServiceMethods {
   }
 
   ServerServiceDefinition bind(CallRelay relay, OpenCallRegistry calls, Clock clock) {
-    return new MethodBindings(new VezServiceGrpc.VezServiceImplBase() {}, relay, calls)
+    return new MethodBindings(new VezServiceGrpc.VezServiceImplBase() {}, useCases, relay, calls)
         .stream(
                 VezServiceGrpc.getPublishMethod(),
-                call -> new PublishStream(call, messaging(call), maxPublishBytes, calls))
+                byQueue(PublishRequest::getQueue),
+                (call, by) -> new PublishStream(call, by, relay.router(), maxPublishBytes, calls),
+                call -> PublishStream.greet(call, relay.router(), maxPublishBytes))
+            .unaryHere(
+                VezServiceGrpc.getFindGroupsMethod(),
+                (request, by) ->
+                    CompletableFuture.completedFuture(
+                        findGroups(request.getQueuesList(), by.caller(), relay.router())),
+                groups -> FindGroupsResponse.newBuilder().addAllGroups(groups).build())
             .stream(
                 VezServiceGrpc.getSubscribeMethod(),
-                call -> new SubscribeStream(call, messaging(call), maxPublishBytes, calls, clock))
+                byQueue(request -> request.getOpen().getQueue()),
+                (call, by) ->
+                    new SubscribeStream(call, by.messaging(), maxPublishBytes, calls, clock))
             .unary(
                 VezServiceGrpc.getCancelMethod(),
+                byQueue(request -> request.getQueue()),
                 (request, by) ->
-                    useCases
-                        .messaging(by.caller())
+                    by.messaging()
                         .cancel(
                             new CancelRequest(
                                 request.getQueue(),
@@ -75,9 +95,9 @@ final class VezServiceMethods {
                 VezServiceMethods::cancelled)
             .unary(
                 VezServiceGrpc.getCloseBatchMethod(),
+                byQueue(request -> request.getBatch().getQueue()),
                 (request, by) ->
-                    useCases
-                        .messaging(by.caller())
+                    by.messaging()
                         .closeBatch(
                             request.getTenant(),
                             BatchTypes.key(request.getBatch()),
@@ -85,34 +105,50 @@ final class VezServiceMethods {
                 _ -> CloseBatchResponse.getDefaultInstance())
             .unaryLong(
                 VezServiceGrpc.getLookupMethod(),
+                byQueue(LookupRequest::getQueue),
                 (request, by) ->
-                    useCases
-                        .messaging(by.caller())
-                        .lookup(LookupCodec.request(request, cancellation())),
+                    by.messaging().lookup(LookupCodec.request(request, cancellation())),
                 LookupCodec::response)
             .unaryLong(
                 VezServiceGrpc.getCancelAllMethod(),
+                byQueue(CancelAllRequest::getQueue),
                 (request, by) ->
-                    useCases
-                        .maintenance(by.caller())
-                        .cancelAll(request.getQueue(), request.getTenant()),
+                    by.maintenance().cancelAll(request.getQueue(), request.getTenant()),
                 messages -> CancelAllResponse.newBuilder().setCancelled(messages).build())
             .unary(
                 VezServiceGrpc.getStopJobMethod(),
+                byQueue(StopJobRequest::getQueue),
                 this::stopJob,
                 _ -> StopJobResponse.getDefaultInstance())
             .stream(
                 VezServiceGrpc.getReceiveMethod(),
-                call -> new ReceiveCall(call, messaging(call), calls, clock))
+                byQueue(ReceiveRequest::getQueue),
+                (call, by) -> new ReceiveCall(call, by.messaging(), calls, clock))
             .unaryEncoded(
                 VezServiceGrpc.getPublishMessagesMethod(),
+                byQueue(PublishRequest::getQueue),
                 this::publishMessages,
                 response -> response)
             .unaryEncoded(
                 VezServiceGrpc.getSettleMessagesMethod(),
+                byQueue(SettleRequest::getQueue),
                 this::settleMessages,
                 response -> response)
             .build();
+  }
+
+  private static Result<List<String>> findGroups(
+      List<String> queues, Caller caller, CallRouter router) {
+    if (queues.size() > FIND_GROUPS_MAX) {
+      return Result.rejected(
+          new Rejection.InvalidArgument(
+              "queues", "must have at most " + FIND_GROUPS_MAX + " names"));
+    }
+    return Result.accepted(
+        queues.stream()
+            .map(queue -> PublishStream.groupOf(queue, caller, router).orElse(GroupId.DEFAULT))
+            .map(WireTypes::groupName)
+            .toList());
   }
 
   /** Completes when the current call is cancelled or has ended. */
@@ -135,13 +171,9 @@ final class VezServiceMethods {
     return response.build();
   }
 
-  private CompletionStage<Result<Done>> stopJob(StopJobRequest request, CallOrigin origin) {
+  private CompletionStage<Result<Done>> stopJob(StopJobRequest request, CallScope by) {
     return MessageId.parse(request.getMessageId())
-        .map(
-            id ->
-                useCases
-                    .maintenance(origin.caller())
-                    .stopJob(request.getQueue(), id, request.getDrop()))
+        .map(id -> by.maintenance().stopJob(request.getQueue(), id, request.getDrop()))
         .orElseGet(
             () ->
                 CompletableFuture.completedFuture(
@@ -150,30 +182,24 @@ final class VezServiceMethods {
                             "message_id", "must be a UUID with hyphens"))));
   }
 
-  private Messaging messaging(ServerCall<?, ?> call) {
-    return useCases.messaging(CallOrigin.of(call).caller());
-  }
-
   private CompletionStage<Result<PublishResponse>> publishMessages(
-      Understood<PublishRequest> arrived, CallOrigin origin) {
+      Understood<PublishRequest> arrived, CallScope by) {
     long sequence = arrived.request().getSequence(); // Avoids retaining the request.
-    return useCases
-        .messaging(origin.caller())
-        .publish(PublishCodec.input(arrived, origin.connection(), /* stream= */ null))
+    return by.messaging()
+        .publish(PublishCodec.input(arrived, by.origin().connection(), /* stream= */ null))
         .thenApply(
             result ->
                 result.map(results -> PublishCodec.response(sequence, Result.accepted(results))));
   }
 
   private CompletionStage<Result<SettleResponse>> settleMessages(
-      Understood<SettleRequest> arrived, CallOrigin origin) {
+      Understood<SettleRequest> arrived, CallScope by) {
     SettleRequest request = arrived.request();
     long sequence = request.getSequence();
     return switch (SettleCodec.input(
         request.getQueue(), request, arrived.encoded(), /* isFromStream= */ false)) {
       case Result.Accepted<SettleInput>(var input) ->
-          useCases
-              .messaging(origin.caller())
+          by.messaging()
               .settle(input)
               .thenApply(
                   result ->

@@ -32,7 +32,8 @@ class AuditorTest {
   private final ManualTime time = new ManualTime();
   private final FakeCaller caller = new FakeCaller();
   private final List<AuditEntry> entries = new ArrayList<>();
-  private final Auditor auditor = new Auditor(entries::add, _ -> new FakeConfigAdmin(), time);
+  private final Auditor auditor =
+      new Auditor(entries::add, (_, key) -> new FakeConfigAdmin().getConfig(key), time);
 
   @Test
   void shouldRecordACallThatTheClientCancels() {
