@@ -2,6 +2,7 @@ package dev.vez.simulation;
 
 import dev.vez.simulation.audit.Invariant;
 import dev.vez.simulation.workload.Feature;
+import dev.vez.simulation.workload.GroupPlan;
 import dev.vez.simulation.workload.Scenario;
 import dev.vez.simulation.world.NodeFactory;
 import dev.vez.simulation.world.SeededRandom;
@@ -45,6 +46,11 @@ public record RunPlan(
   /** Returns the nodes, workload and fault rates of the run. */
   public Scenario scenario() {
     return Scenario.draw(new SeededRandom(seed % SCENARIOS), features);
+  }
+
+  /** Returns the Raft groups of the run. */
+  public GroupPlan groups() {
+    return GroupPlan.draw(new SeededRandom(seed % SCENARIOS + SCENARIOS), scenario());
   }
 
   /** Returns a copy with nodes that are assembled differently. */

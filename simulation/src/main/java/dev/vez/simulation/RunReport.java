@@ -21,6 +21,7 @@ import java.util.Optional;
  * @param settled messages that were acked
  * @param entries log entries written
  * @param faults number of faults of each kind
+ * @param namedGroups number of Raft groups that were created besides {@code default}
  */
 public record RunReport(
     long seed,
@@ -34,4 +35,5 @@ public record RunReport(
     long delivered,
     long settled,
     long entries,
-    Map<FaultKind, Long> faults) {}
+    Map<FaultKind, Long> faults,
+    long namedGroups) {}

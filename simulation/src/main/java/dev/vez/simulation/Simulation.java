@@ -1,16 +1,22 @@
 package dev.vez.simulation;
 
 import dev.vez.ports.runtime.VirtualScheduler;
-import dev.vez.ports.storage.RecordImage;
 import dev.vez.simulation.audit.Auditor;
 import dev.vez.simulation.audit.Event;
+import dev.vez.simulation.audit.GroupAudits;
+import dev.vez.simulation.audit.Invariant;
+import dev.vez.simulation.audit.RunFacts;
+import dev.vez.simulation.cluster.DefaultOutage;
 import dev.vez.simulation.cluster.SimulatedCluster;
+import dev.vez.simulation.workload.Feature;
+import dev.vez.simulation.workload.GroupPlan;
+import dev.vez.simulation.workload.GroupWorkloads;
 import dev.vez.simulation.workload.Scenario;
 import dev.vez.simulation.workload.Scripts;
-import dev.vez.simulation.workload.Workload;
 import dev.vez.simulation.world.Faults;
 import dev.vez.simulation.world.SeededRandom;
 import dev.vez.simulation.world.World;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -26,16 +32,25 @@ public final class Simulation {
   /** A run with more events than this is considered an endless loop. */
   private static final long EVENTS_MAX = 3_000_000;
 
+  /**
+   * Time for changes of groups once faults have ended. An unused group of one queue lasts for 30
+   * seconds.
+   */
+  private static final long CHANGES_MILLIS_MAX = 180_000;
+
+  private static final long LOOK_MILLIS = 250;
+
   private final RunPlan plan;
   private final SeededRandom chance;
   private final VirtualScheduler scheduler;
   private final Scenario scenario;
   private final Faults faults;
-  private final Auditor auditor;
+  private final GroupPlan groups;
+  private final GroupAudits audits;
   private final Trace trace;
   private final World world;
   private final SimulatedCluster cluster;
-  private final Workload workload;
+  private final GroupWorkloads workload;
   private long events;
 
   /** Number of events until faults ended. */
@@ -43,13 +58,8 @@ public final class Simulation {
 
   private int failuresSeen;
 
-  /** Whether the state is still to be copied for another broker. */
-  private boolean awaitsCopy;
-
-  private @Nullable RecordImage copy;
-
-  /** Has seen only what happened before the copy was taken. */
-  private final Auditor auditorOfCopy;
+  /** For another broker; null in most runs. */
+  private final @Nullable Backup backup;
 
   private Simulation(RunPlan plan, @Nullable Consumer<String> tracePrinter) {
     this.plan = plan;
@@ -57,32 +67,36 @@ public final class Simulation {
     scheduler = new VirtualScheduler(chance);
     scenario = plan.scenario();
     faults = new Faults(scenario.faults(), chance);
-    auditor = new Auditor(scenario.facts(), plan.heeded());
-    auditorOfCopy = new Auditor(scenario.facts(), plan.heeded());
-    awaitsCopy = scenario.copyAfterMillis() > 0;
+    groups = plan.groups();
+    RunFacts facts = groups.facts(scenario);
+    audits = new GroupAudits(facts, plan.heeded());
+    backup =
+        scenario.copyAfterMillis() == 0
+            ? null
+            : new Backup(scenario.copyAfterMillis(), new GroupAudits(facts, plan.heeded()));
     trace = new Trace(tracePrinter);
     world = new World(chance, scheduler, faults, this::happened);
     cluster = newCluster();
-    workload = new Workload(world, cluster, scenario);
+    workload = new GroupWorkloads(world, cluster, groups, Map.of());
   }
 
   /** Continues with a new broker after all nodes and clients of another run are lost. */
-  private Simulation(Simulation lost, RecordImage restored) {
+  private Simulation(Simulation lost, Backup restored) {
     plan = lost.plan;
     chance = lost.chance;
     scheduler = new VirtualScheduler(chance);
     scheduler.advance(lost.scheduler.nowNanos());
     scenario = lost.scenario;
     faults = lost.faults;
-    auditor = lost.auditorOfCopy;
-    auditorOfCopy = auditor;
+    groups = lost.groups;
+    audits = restored.resumeAudits();
+    backup = null;
     trace = lost.trace;
     world = lost.world.next(scheduler, this::happened);
     events = lost.events;
     cluster = newCluster();
-    cluster.restore(restored);
-    workload = new Workload(world, cluster, scenario);
-    workload.startLost(restored);
+    cluster.restore(restored.copies());
+    workload = new GroupWorkloads(world, cluster, groups, restored.copies());
     faults.begin();
   }
 
@@ -115,12 +129,14 @@ public final class Simulation {
 
   private RunReport run() {
     trace.add(0, scenario);
+    if (scenario.has(Feature.GROUPS)) {
+      trace.add(0, groups);
+    }
     runPhases(scenario.millis());
-    RecordImage restored = copy;
-    if (restored == null || auditor.violation().isPresent()) {
+    if (backup == null || !backup.isValid() || audits.violation().isPresent()) {
       return report();
     }
-    Simulation next = new Simulation(this, restored);
+    Simulation next = new Simulation(this, backup);
     next.runPhases(scenario.millis() / 4);
     return next.report();
   }
@@ -130,7 +146,7 @@ public final class Simulation {
     workload.start();
     untilAfter(faultyMillis, () -> events >= plan.faultyEventsMax());
     faultyEvents = events;
-    if (auditor.violation().isEmpty()) {
+    if (audits.violation().isEmpty()) {
       drain();
     }
   }
@@ -139,15 +155,39 @@ public final class Simulation {
     faults.end();
     world.happened(new Event.FaultsEnded());
     cluster.heal();
-    workload.drain(() -> auditor.openCalls() == 0);
+    if (groups.endsWithOutage()) {
+      untilAfter(CHANGES_MILLIS_MAX, new DefaultOutage(world, cluster)::isOver);
+      cluster.heal();
+    }
+    if (scenario.has(Feature.GROUPS)) {
+      awaitGroupChanges();
+    }
+    workload.drain(group -> audits.of(group).openCalls() == 0);
     untilAfter(scenario.drainMillisMax(), workload::isDrained);
-    if (auditor.violation().isEmpty()) {
+    if (audits.violation().isEmpty()) {
       if (workload.isDrained()) {
         cluster.recount();
       } else {
-        world.happened(new Event.NotDrained(workload.remaining()));
+        workload.reportRemaining();
       }
     }
+  }
+
+  private void awaitGroupChanges() {
+    for (long waited = 0;
+        waited < CHANGES_MILLIS_MAX
+            && audits.violation().isEmpty()
+            && workload.unfinishedChange().isPresent();
+        waited += LOOK_MILLIS) {
+      untilAfter(LOOK_MILLIS, () -> false);
+    }
+    workload
+        .unfinishedChange()
+        .ifPresent(
+            what ->
+                world.happened(
+                    new Event.Breached(
+                        Invariant.GROUP_CHANGES_COMPLETE, what + cluster.describe())));
   }
 
   /**
@@ -161,23 +201,17 @@ public final class Simulation {
           events++;
           cluster.betweenEvents();
           tellFailures();
-          copySometimes();
+          if (backup != null) {
+            backup.proceed(world, cluster);
+          }
           if (events >= EVENTS_MAX) {
             world.happened(
                 new Event.NotDrained("the run did not finish within " + events + " events"));
           }
           return isOver.getAsBoolean()
               || scheduler.nowNanos() >= endNanos
-              || auditor.violation().isPresent();
+              || audits.violation().isPresent();
         });
-  }
-
-  private void copySometimes() {
-    if (awaitsCopy
-        && scheduler.nowNanos() >= TimeUnit.MILLISECONDS.toNanos(scenario.copyAfterMillis())) {
-      copy = cluster.copyAt(auditor.lastIndex());
-      awaitsCopy = copy == null;
-    }
   }
 
   private void tellFailures() {
@@ -187,28 +221,29 @@ public final class Simulation {
     }
   }
 
-  private void happened(Event event) {
-    trace.add(scheduler.nowNanos(), event);
-    auditor.see(scheduler.nowNanos(), event);
-    if (awaitsCopy) {
-      auditorOfCopy.see(scheduler.nowNanos(), event);
+  private void happened(int group, Event event) {
+    trace.add(scheduler.nowNanos(), group == 0 ? event : "group " + group + ": " + event);
+    audits.see(scheduler.nowNanos(), group, event);
+    if (backup != null) {
+      backup.see(scheduler.nowNanos(), group, event);
     }
   }
 
   private RunReport report() {
-    Auditor.Totals totals = auditor.totals();
+
     return new RunReport(
         plan.seed(),
-        auditor.violation(),
+        audits.violation(),
         trace.finish(chance.fingerprint()),
         events,
         faultyEvents,
         scheduler.nowNanos(),
         world.incarnations(),
-        totals.accepted(),
-        totals.delivered(),
-        totals.settled(),
-        totals.entries(),
-        faults.counts());
+        audits.total(Auditor.Totals::accepted),
+        audits.total(Auditor.Totals::delivered),
+        audits.total(Auditor.Totals::settled),
+        audits.total(Auditor.Totals::entries),
+        faults.counts(),
+        world.groups().directory().lastNumber());
   }
 }

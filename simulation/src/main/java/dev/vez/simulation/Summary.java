@@ -19,6 +19,7 @@ public final class Summary {
   private final EnumMap<FaultKind, Long> faults = new EnumMap<>(FaultKind.class);
   private final long firstSeed;
   private long runs;
+  private long runsWithGroups;
   private long failed;
   private long events;
   private long virtualNanos;
@@ -40,6 +41,7 @@ public final class Summary {
    */
   void add(RunReport report, long nanos) {
     runs++;
+    runsWithGroups += report.namedGroups() > 0 ? 1 : 0;
     realNanos = nanos;
     events += report.events();
     virtualNanos += report.virtualNanos();
@@ -81,6 +83,11 @@ public final class Summary {
 
   public long runs() {
     return runs;
+  }
+
+  /** Returns the number of runs with several Raft groups. */
+  public long runsWithGroups() {
+    return runsWithGroups;
   }
 
   /** Returns the number of runs that violated an invariant. */

@@ -25,7 +25,7 @@ public final class SummaryJson {
             .collect(Collectors.joining(","));
     return String.format(
         Locale.ROOT,
-        "{\"build\":%s,\"mutant\":%s,\"first_seed\":%d,\"seeds\":%d,\"failed\":%d,\"events\":%d,\"events_per_second\":%.0f,"
+        "{\"build\":%s,\"mutant\":%s,\"first_seed\":%d,\"seeds\":%d,\"failed\":%d,\"seeds_with_groups\":%d,\"events\":%d,\"events_per_second\":%.0f,"
             + "\"simulated_seconds\":%.3f,\"real_seconds\":%.3f,\"times_real_time\":%.0f,\"starts\":%d,\"entries\":%d,"
             + "\"accepted\":%d,\"delivered\":%d,\"acked\":%d,\"faults\":{%s},\"failures\":[%s]}%n",
         quoted(build),
@@ -33,6 +33,7 @@ public final class SummaryJson {
         summary.firstSeed(),
         summary.runs(),
         summary.failed(),
+        summary.runsWithGroups(),
         summary.events(),
         summary.eventsPerSecond(),
         summary.virtualSeconds(),

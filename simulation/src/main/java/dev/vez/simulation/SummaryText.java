@@ -40,7 +40,7 @@ public final class SummaryText {
         String.format(
             Locale.ROOT,
             """
-            seeds       %,15d   from %d, %,d failed
+            seeds       %,15d   from %d, %,d failed, %,d with several Raft groups
             events      %,15d   %,.0f a second
             time        %,15.0f s simulated in %.1f s, %,.0f times real time
             starts      %,15d
@@ -51,6 +51,7 @@ public final class SummaryText {
             summary.runs(),
             summary.firstSeed(),
             summary.failed(),
+            summary.runsWithGroups(),
             summary.events(),
             summary.eventsPerSecond(),
             summary.virtualSeconds(),

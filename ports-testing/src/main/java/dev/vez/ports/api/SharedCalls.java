@@ -19,6 +19,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiFunction;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Relays the calls of Java interfaces to the leader, between nodes that run in one process, as a
@@ -54,14 +55,14 @@ public final class SharedCalls<N> {
   /**
    * Returns a service at {@code node} whose calls are executed at the leader.
    *
-   * @param peers sends the calls to other nodes
+   * @param peers sends the calls to other nodes; null for a standalone node
    * @param service returns the service of a node's replica of a group
    * @param routes returns the route of a call with these arguments
    */
   public <S> S relayed(
       Class<S> type,
       N node,
-      PeerTransport peers,
+      @Nullable PeerTransport peers,
       BiFunction<N, GroupId, S> service,
       BiFunction<Method, Object[], Route> routes) {
     return type.cast(
@@ -82,7 +83,7 @@ public final class SharedCalls<N> {
                       route,
                       group -> invoke(service.apply(node, group), method, arguments),
                       leader ->
-                          peers
+                          Objects.requireNonNull(peers)
                               .ask(leader.address(), Lane.ENGINE, keep(call), TIMEOUT_MILLIS)
                               .thenApply(this::result));
             }));

@@ -182,6 +182,15 @@ public enum Invariant {
   REVOKED_KEY_REJECTED(
       "After the revocation of an API key has returned, no node accepts the key, whatever it"
           + " knows about the others."),
+  NAME_IN_ONE_GROUP(
+      "Only the Raft group that owns a queue or a shared limit stores its settings, or uses it."),
+  DELETED_GROUP_EMPTY("A deleted Raft group has no queue, and so no accepted message."),
+  NO_VOTE_AFTER_DATA_LOSS(
+      "No node deletes a replica that has a vote, and no empty replica inherits the vote of an earlier one."),
+  GROUPS_INDEPENDENT(
+      "A Raft group commits entries, whatever happens to the others, if it has a connected majority with a node that has reached its fence."),
+  GROUP_CHANGES_COMPLETE(
+      "After faults have ended, the creations, moves and deletions of Raft groups complete, and so does the replacement of a node."),
   NOTHING_THROWN("There are no unexpected exceptions."),
   EVERY_CALL_ANSWERED(
       "A node answers every call while it is running and when it shuts down cleanly."),

@@ -26,4 +26,10 @@ public record RunFacts(
 
   /** Name of the dead-letter queue that the queues of some runs share. */
   public static final String SHARED_DEAD_LETTERS = "shared-letters";
+
+  /** Begins the names of the queues whose Raft groups are created and deleted repeatedly. */
+  public static final String TEMPORARY = "temp-";
+
+  /** A tenant without messages. Its override keeps a queue's name in its Raft group. */
+  public static final String ANCHOR = "anchor";
 }

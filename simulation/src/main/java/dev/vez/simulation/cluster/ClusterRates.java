@@ -52,4 +52,19 @@ public record ClusterRates(
         oneInMessages,
         consensus);
   }
+
+  /**
+   * Returns a copy in which only the cluster changes its members. Otherwise, a group could lose its
+   * majority while a node is being replaced.
+   */
+  public ClusterRates withoutMembershipChanges() {
+    return new ClusterRates(
+        leaderChangeOneInEvents,
+        transferOneInEvents,
+        partitionOneInEvents,
+        partitionMillisMax,
+        0,
+        stallOneInMessages,
+        consensus);
+  }
 }

@@ -1,6 +1,7 @@
 package dev.vez.simulation.cluster;
 
-import dev.vez.domain.statemachine.MachineVersion;
+import dev.vez.domain.id.GroupId;
+import dev.vez.domain.record.NamedGroup;
 import dev.vez.engine.cluster.membership.JoinClient;
 import dev.vez.ports.consensus.ConsensusGroup;
 import dev.vez.ports.consensus.ConsensusGroupFactory;
@@ -21,6 +22,8 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.IntPredicate;
 import java.util.stream.IntStream;
@@ -43,7 +46,12 @@ final class Interconnect implements Replication {
   /** Calls between nodes; null if nodes do not call each other. */
   private final @Nullable PeerNetwork peers;
 
+  /** The networks of all groups, by number. */
+  private final Map<Integer, RaftNetwork> networks = new TreeMap<>();
+
+  /** The members of {@code default}, by node. */
   private final Map<Integer, ConsensusGroup> opened = new HashMap<>();
+
   private List<SimulatedNode> nodes = List.of();
 
   Interconnect(World world, int count, ClusterRates rates, boolean isRouted) {
@@ -51,24 +59,59 @@ final class Interconnect implements Replication {
     this.count = count;
     this.rates = rates;
     this.network = new RaftNetwork(world, rates.consensus(), Path.of("/simulated"));
+    networks.put(GroupId.DEFAULT.number(), network);
     this.peers = isRouted ? new PeerNetwork(world, network, rates) : null;
     this.members = IntStream.rangeClosed(1, count).mapToObj(Interconnect::voter).toList();
   }
 
   @Override
   public ConsensusGroupFactory node(int nodeId, IntPredicate hasRoom) {
-    ConsensusGroupFactory library = network.node(nodeId, hasRoom);
-    return (group, applied, founders) -> {
-      // Without calls between nodes, no node can join later, so all of them found the cluster.
-      ConsensusGroup member = library.open(group, applied, peers == null ? members : founders);
-      opened.put(nodeId, member);
-      return member;
+    return new ConsensusGroupFactory() {
+      @Override
+      public ConsensusGroup open(int group, AppliedPosition applied, List<GroupMember> founders) {
+        // Without calls between nodes, no node can join later, so all of them found the cluster.
+        ConsensusGroup member =
+            networkOf(group)
+                .node(nodeId, hasRoom)
+                .open(group, applied, peers == null ? members : founders);
+        if (group == GroupId.DEFAULT.number()) {
+          opened.put(nodeId, member);
+        }
+        return member;
+      }
+
+      @Override
+      public void delete(int group) {
+        networkOf(group).delete(nodeId);
+      }
     };
+  }
+
+  RaftNetwork networkOf(int group) {
+    return networks.computeIfAbsent(group, network::forGroup);
+  }
+
+  /** Erases all logs of a node, and lets it join again. */
+  void rejoin(SimulatedNode node) {
+    networks.values().forEach(each -> each.erase(node.id()));
+    join(node, outside(node));
+  }
+
+  /** Returns the outgoing calls of a node that has not started. */
+  PeerTransport outside(SimulatedNode node) {
+    return Objects.requireNonNull(peers).ofOutside(node.id());
+  }
+
+  private GroupId anyGroup() {
+    List<NamedGroup> named = world.groups().directory().groups();
+    return named.isEmpty() || chance().oneIn(named.size() + 1)
+        ? GroupId.DEFAULT
+        : chance().any(named).id();
   }
 
   @Override
   public void crash(int nodeId) {
-    network.crash(nodeId);
+    networks.values().forEach(each -> each.crash(nodeId));
     if (peers != null) {
       peers.ended(nodeId);
     }
@@ -104,23 +147,20 @@ final class Interconnect implements Replication {
   }
 
   /** Creates the logs of the nodes that found the cluster. They begin with a checkpoint. */
-  void createLogs(Path checkpoint, AppliedPosition position) {
+  void createLogs(int group, Path checkpoint, AppliedPosition position) {
     List<GroupMember> founders = peers == null ? members : members.subList(0, 1);
-    founders.forEach(each -> network.createLog(each.nodeId(), checkpoint, position, founders));
+    founders.forEach(
+        each -> networkOf(group).createLog(each.nodeId(), checkpoint, position, founders));
   }
 
   private void join(SimulatedNode node, PeerTransport outside) {
     String asked = SimulatedCluster.address(chance().between(1, count));
     world.listen(
         JoinClient.ask(
-            outside,
-            asked,
-            SimulatedCluster.member(node.id()),
-            SimulatedCluster.CONSENSUS,
-            MachineVersion.NEWEST),
+            outside, asked, node.member(), SimulatedCluster.CONSENSUS, node.newestMachineVersion()),
         outcome -> {
           switch (outcome) {
-            case JoinClient.Outcome.Joined _ -> node.start();
+            case JoinClient.Outcome.Joined _ -> node.release();
             case JoinClient.Outcome.NotNow _ ->
                 world.afterMicros(chance().between(1, LOOK_MICROS), () -> join(node, outside));
             case JoinClient.Outcome.Refused(var why) -> throw new IllegalStateException(why);
@@ -132,7 +172,7 @@ final class Interconnect implements Replication {
     Faults faults = world.faults();
     if (faults.strikesOneIn(rates.leaderChangeOneInEvents())) {
       faults.count(FaultKind.LEADER_CHANGE);
-      network.disturb(chance());
+      networkOf(anyGroup().number()).disturb(chance());
     }
     if (faults.strikesOneIn(rates.transferOneInEvents())) {
       transfer(chance().between(1, count));
@@ -148,6 +188,7 @@ final class Interconnect implements Replication {
 
   void heal() {
     network.mend();
+    nodes.forEach(node -> network.setDetached(node.id(), false));
   }
 
   /** Describes how each node sees the group, to diagnose a cluster without progress. */
@@ -157,7 +198,7 @@ final class Interconnect implements Replication {
       ConsensusGroup member = opened.get(node.id());
       text.append("; node ").append(node.id()).append(": ");
       text.append(member == null ? "down" : member.view());
-      text.append(node.isServing() ? ", serving" : "");
+      text.append(node.isServing(GroupId.DEFAULT) ? ", serving" : "");
     }
     return text.toString();
   }
@@ -178,7 +219,7 @@ final class Interconnect implements Replication {
     cut(chance().between(1, count), 0, 3, millis);
     for (int elections = chance().between(0, 3); elections > 0; elections--) {
       world.faults().count(FaultKind.LEADER_CHANGE);
-      network.disturb(chance());
+      networkOf(anyGroup().number()).disturb(chance());
     }
   }
 
@@ -197,7 +238,8 @@ final class Interconnect implements Replication {
   }
 
   private void transfer(int to) {
-    ConsensusGroup leader = leader();
+    GroupId group = anyGroup();
+    ConsensusGroup leader = group.isDefault() ? leader() : leaderOf(group);
     if (leader != null) {
       world.faults().count(FaultKind.TRANSFER);
       world.listen(leader.transferLeadership(to), _ -> {});
@@ -264,11 +306,22 @@ final class Interconnect implements Replication {
   private @Nullable ConsensusGroup leader() {
     for (SimulatedNode node : nodes) {
       ConsensusGroup member = opened.get(node.id());
-      if (member != null && node.isLeader() && member.view().leaderNodeId() == node.id()) {
+      if (member != null
+          && node.isLeader(GroupId.DEFAULT)
+          && member.view().leaderNodeId() == node.id()) {
         return member;
       }
     }
     return null;
+  }
+
+  private @Nullable ConsensusGroup leaderOf(GroupId group) {
+    return nodes.stream()
+        .filter(node -> node.isLeader(group))
+        .findFirst()
+        .flatMap(node -> node.engine(group))
+        .map(engine -> engine.group().replica().consensus())
+        .orElse(null);
   }
 
   private SeededRandom chance() {

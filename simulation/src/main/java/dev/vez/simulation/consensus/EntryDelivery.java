@@ -90,7 +90,11 @@ final class EntryDelivery {
           sent = index;
           handOver(index, term, bytes);
         }
-        case RaftLogEntry.Opening _, RaftLogEntry.Members _ -> sent = index;
+        case RaftLogEntry.Opening _ -> sent = index;
+        case RaftLogEntry.Members(_, var members) -> {
+          sent = index;
+          network.committed(index, members);
+        }
       }
       SimulatedLeader leading = member.leading();
       if (leading != null) {

@@ -3,6 +3,8 @@ package dev.vez.simulation.consensus;
 import dev.vez.ports.consensus.ConsensusGroupFactory;
 import dev.vez.ports.consensus.GroupMember;
 import dev.vez.ports.storage.AppliedPosition;
+import dev.vez.simulation.audit.Event;
+import dev.vez.simulation.audit.Invariant;
 import dev.vez.simulation.world.SeededRandom;
 import dev.vez.simulation.world.World;
 import java.nio.file.Path;
@@ -25,16 +27,35 @@ public final class RaftNetwork {
   private final Path snapshots;
   private final Map<Long, RaftDisk> disks = new HashMap<>();
   private final TreeMap<Long, RaftMember> running = new TreeMap<>();
-  private final Set<Link> cut = new HashSet<>();
+  private final Set<Link> cut;
+
+  /** Nodes whose members can neither send nor receive, although their links work. */
+  private final Set<Long> detached = new HashSet<>();
+
+  /** Nodes that have lost or deleted a log of this group. */
+  private final Set<Long> erased = new HashSet<>();
+
+  private List<GroupMember> committedMembers = List.of();
+  private long committedIndex = -1;
   private long lastSnapshot;
 
   /**
    * @param snapshots parent directory of all snapshots
    */
   public RaftNetwork(World world, ConsensusRates rates, Path snapshots) {
+    this(world, rates, snapshots, new HashSet<>());
+  }
+
+  private RaftNetwork(World world, ConsensusRates rates, Path snapshots, Set<Link> cut) {
+    this.cut = cut;
     this.world = world;
     this.rates = rates;
     this.snapshots = snapshots;
+  }
+
+  /** Creates the network of another group, over the same links. */
+  public RaftNetwork forGroup(int group) {
+    return new RaftNetwork(world.of(group), rates, snapshots.resolve("group-" + group), cut);
   }
 
   /**
@@ -44,6 +65,12 @@ public final class RaftNetwork {
    */
   public ConsensusGroupFactory node(long nodeId, IntPredicate hasRoom) {
     return (group, applied, initialMembers) -> {
+      if (erased.remove(nodeId) && (!initialMembers.isEmpty() || voters().contains(nodeId))) {
+        breach("Node " + nodeId + " has lost its log, but starts as a voter");
+      }
+      if (!initialMembers.isEmpty()) {
+        committed(0, initialMembers);
+      }
       RaftDisk disk = disks.computeIfAbsent(nodeId, _ -> new RaftDisk());
       disk.form(initialMembers);
       return new RaftMember(this, disk, nodeId, applied, () -> hasRoom.test(group));
@@ -61,6 +88,59 @@ public final class RaftNetwork {
     disk.enterTerm(position.term());
     disk.install(new Snapshot(checkpoint, position, members));
     disks.put(nodeId, disk);
+    committed(position.index(), members);
+  }
+
+  /** A node deletes its log on purpose. */
+  public void delete(long nodeId) {
+    if (running.containsKey(nodeId)) {
+      world.happened(new Event.Thrown("Node " + nodeId + " deletes the log of a running replica"));
+    }
+    if (voters().contains(nodeId) && world.groups().directory().find(world.group()) != null) {
+      breach("Node " + nodeId + " deletes its log, but is a voter");
+    }
+    erase(nodeId);
+  }
+
+  /** A node loses its log, if it has one. */
+  public void erase(long nodeId) {
+    if (disks.remove(nodeId) != null) {
+      erased.add(nodeId);
+    }
+  }
+
+  private void breach(String what) {
+    world.happened(new Event.Breached(Invariant.NO_VOTE_AFTER_DATA_LOSS, what));
+  }
+
+  /** A member has learned that a configuration is committed. */
+  void committed(long index, List<GroupMember> members) {
+    if (index > committedIndex) {
+      committedIndex = index;
+      committedMembers = members;
+    }
+  }
+
+  /** Returns the voters of the latest committed configuration, in ascending order. */
+  public List<Long> voters() {
+    return committedMembers.stream()
+        .filter(it -> it.role() == GroupMember.Role.VOTER)
+        .map(GroupMember::nodeId)
+        .sorted()
+        .toList();
+  }
+
+  /** Stops or resumes this group's messages from and to a node. */
+  public void setDetached(long nodeId, boolean isDetached) {
+    if (isDetached) {
+      detached.add(nodeId);
+    } else {
+      detached.remove(nodeId);
+    }
+  }
+
+  private boolean isBlocked(long from, long to) {
+    return isCut(from, to) || detached.contains(from) || detached.contains(to);
   }
 
   /** A node has failed. Messages that it has just sent may be lost too. */
@@ -112,7 +192,7 @@ public final class RaftNetwork {
   /** Returns the member on another node if it is running and reachable in both directions. */
   @Nullable RaftMember reachable(RaftMember from, long nodeId) {
     RaftMember other = running.get(nodeId);
-    return other == null || isCut(from.nodeId(), nodeId) || isCut(nodeId, from.nodeId())
+    return other == null || isBlocked(from.nodeId(), nodeId) || isCut(nodeId, from.nodeId())
         ? null
         : other;
   }
@@ -144,7 +224,7 @@ public final class RaftNetwork {
    */
   void send(RaftMember from, long to, Arrival arrival, Runnable loss) {
     boolean isLost =
-        isCut(from.nodeId(), to) || world.faults().strikesOneIn(rates.messageLostOneIn());
+        isBlocked(from.nodeId(), to) || world.faults().strikesOneIn(rates.messageLostOneIn());
     world.afterMicros(
         delayMicros(),
         () -> {

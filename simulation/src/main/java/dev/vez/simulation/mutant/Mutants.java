@@ -35,7 +35,8 @@ public final class Mutants {
             StopMutants.all(),
             LaneMutants.all(),
             SettingsMutants.all(),
-            FastPathMutants.all())
+            FastPathMutants.all(),
+            GroupMutants.all())
         .flatMap(List::stream)
         .toList();
   }

@@ -134,16 +134,15 @@ final class Patches {
         (ports, _) ->
             new EnginePorts(
                 ports.clock(),
-                ports.clockOffset(),
+                ports.files(),
                 ports.timers(),
                 ports.executors(),
                 ports.random(),
                 ports.stores(),
                 ports.freeSpace(),
                 ports.consensus(),
-                patch.apply(ports.hooks()),
+                ports.hooks().andThen(patch),
                 ports.cron(),
-                ports.config(),
                 ports.health(),
                 ports.telemetry()));
   }
@@ -173,7 +172,7 @@ final class Patches {
       ConsensusGroupFactory consensus) {
     return new EnginePorts(
         clock,
-        ports.clockOffset(),
+        ports.files(),
         timers,
         ports.executors(),
         ports.random(),
@@ -182,7 +181,6 @@ final class Patches {
         consensus,
         ports.hooks(),
         ports.cron(),
-        ports.config(),
         ports.health(),
         ports.telemetry());
   }

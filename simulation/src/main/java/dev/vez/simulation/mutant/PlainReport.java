@@ -56,7 +56,8 @@ final class PlainReport {
         report.delivered(),
         report.settled(),
         report.entries(),
-        faults);
+        faults,
+        report.namedGroups());
   }
 
   static RunReport report(List<@Nullable Object> plain) {
@@ -76,7 +77,8 @@ final class PlainReport {
         number(plain, 10),
         number(plain, 11),
         number(plain, 12),
-        faults);
+        faults,
+        number(plain, 14));
   }
 
   private static Optional<Violation> violation(List<@Nullable Object> plain) {

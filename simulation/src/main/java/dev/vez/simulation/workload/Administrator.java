@@ -2,10 +2,10 @@ package dev.vez.simulation.workload;
 
 import dev.vez.ports.api.Redrive;
 import dev.vez.simulation.audit.AuditedAnswer;
-import dev.vez.simulation.cluster.SimulatedCluster;
+import dev.vez.simulation.cluster.ClusterView;
 import dev.vez.simulation.world.Connection;
+import dev.vez.simulation.world.Endpoint;
 import dev.vez.simulation.world.SeededRandom;
-import dev.vez.simulation.world.SimulatedNode;
 import dev.vez.simulation.world.World;
 import java.util.HashSet;
 import java.util.Set;
@@ -20,12 +20,12 @@ final class Administrator {
   private static final long RETRY_MICROS_MAX = 1_000_000;
 
   private final World world;
-  private final SimulatedCluster cluster;
+  private final ClusterView cluster;
   private final Gateway gateway;
   private final Scenario scenario;
   private final Set<String> created = new HashSet<>();
 
-  Administrator(World world, SimulatedCluster cluster, Gateway gateway, Scenario scenario) {
+  Administrator(World world, ClusterView cluster, Gateway gateway, Scenario scenario) {
     this.world = world;
     this.cluster = cluster;
     this.gateway = gateway;
@@ -44,7 +44,7 @@ final class Administrator {
     if (created.contains(queue.name()) || world.faults().areOver()) {
       return;
     }
-    SimulatedNode node = cluster.nodeToCall();
+    Endpoint node = cluster.nodeToCall();
     if (node != null) {
       gateway.create(
           new Connection(world, node),
@@ -90,7 +90,7 @@ final class Administrator {
 
   /** Redrives all or some messages, of all tenants or one, immediately or at a limited rate. */
   private void redrive(QueuePlan queue) {
-    SimulatedNode node = cluster.nodeToCall();
+    Endpoint node = cluster.nodeToCall();
     if (node != null) {
       gateway.redrive(
           new Connection(world, node),
@@ -105,7 +105,7 @@ final class Administrator {
   }
 
   private void limitAttempts(QueuePlan queue) {
-    SimulatedNode node = cluster.nodeToCall();
+    Endpoint node = cluster.nodeToCall();
     if (node != null) {
       gateway.setConfig(
           new Connection(world, node),
@@ -116,7 +116,7 @@ final class Administrator {
   }
 
   private void churn(QueuePlan queue) {
-    SimulatedNode node = cluster.nodeToCall();
+    Endpoint node = cluster.nodeToCall();
     if (node == null) {
       return;
     }

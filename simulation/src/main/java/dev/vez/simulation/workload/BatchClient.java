@@ -26,7 +26,7 @@ import dev.vez.ports.result.Rejection;
 import dev.vez.ports.result.Result;
 import dev.vez.simulation.audit.Event;
 import dev.vez.simulation.audit.Invariant;
-import dev.vez.simulation.cluster.SimulatedCluster;
+import dev.vez.simulation.cluster.ClusterView;
 import dev.vez.simulation.world.SeededRandom;
 import dev.vez.simulation.world.World;
 import java.nio.charset.StandardCharsets;
@@ -49,7 +49,7 @@ import org.jspecify.annotations.Nullable;
  * inherit.
  */
 final class BatchClient {
-  private static final String PREFIX = "batched-";
+  static final String PREFIX = "batched-";
   private static final List<String> QUEUES = List.of(PREFIX + "a", PREFIX + "b");
 
   /** Nobody purges or cancels the messages of this tenant, so they must be delivered. */
@@ -88,7 +88,7 @@ final class BatchClient {
   /** The expected turns of the messages of acks, by payload. */
   private final Map<Bytes, Turn> turns = new HashMap<>();
 
-  BatchClient(World world, SimulatedCluster cluster, Scenario scenario) {
+  BatchClient(World world, ClusterView cluster, Scenario scenario) {
     this.world = world;
     this.scenario = scenario;
     this.calls = new ShortCalls(world, cluster);

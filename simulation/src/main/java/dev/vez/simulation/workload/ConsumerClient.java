@@ -4,12 +4,12 @@ import dev.vez.domain.id.LeaseId;
 import dev.vez.ports.delivery.Verdict;
 import dev.vez.simulation.audit.AuditedAnswer;
 import dev.vez.simulation.audit.Event.Verb;
-import dev.vez.simulation.cluster.SimulatedCluster;
+import dev.vez.simulation.cluster.ClusterView;
 import dev.vez.simulation.world.Connection;
+import dev.vez.simulation.world.Endpoint;
 import dev.vez.simulation.world.FaultKind;
 import dev.vez.simulation.world.Faults;
 import dev.vez.simulation.world.SeededRandom;
-import dev.vez.simulation.world.SimulatedNode;
 import dev.vez.simulation.world.World;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
@@ -32,7 +32,7 @@ final class ConsumerClient {
   private static final long PATIENCE_MICROS = 5_000_000;
 
   private final World world;
-  private final SimulatedCluster cluster;
+  private final ClusterView cluster;
   private final Gateway gateway;
   private final Scenario scenario;
   private final ConsumerBehaviour manners;
@@ -50,7 +50,7 @@ final class ConsumerClient {
    */
   ConsumerClient(
       World world,
-      SimulatedCluster cluster,
+      ClusterView cluster,
       Gateway gateway,
       Scenario scenario,
       ConsumerBehaviour manners,
@@ -85,7 +85,7 @@ final class ConsumerClient {
     if (stopped || thisLife != life) {
       return;
     }
-    SimulatedNode node = cluster.nodeToCall();
+    Endpoint node = cluster.nodeToCall();
     if (node == null) {
       start();
       return;
@@ -208,7 +208,7 @@ final class ConsumerClient {
   private void settle(Verb verb, ConsumerMessage held, long durationMillis) {
     Connection current = connection;
     if (current == null || !current.isOpen()) {
-      SimulatedNode node = cluster.nodeToCall();
+      Endpoint node = cluster.nodeToCall();
       if (node == null) {
         settleAgain(verb, held, durationMillis);
         return;

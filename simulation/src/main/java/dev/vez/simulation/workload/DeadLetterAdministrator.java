@@ -6,10 +6,10 @@ import dev.vez.domain.config.SettingsChange;
 import dev.vez.domain.config.Target;
 import dev.vez.ports.api.Redrive;
 import dev.vez.simulation.audit.RunFacts;
-import dev.vez.simulation.cluster.SimulatedCluster;
+import dev.vez.simulation.cluster.ClusterView;
 import dev.vez.simulation.world.Connection;
+import dev.vez.simulation.world.Endpoint;
 import dev.vez.simulation.world.SeededRandom;
-import dev.vez.simulation.world.SimulatedNode;
 import dev.vez.simulation.world.World;
 import java.util.List;
 
@@ -25,15 +25,14 @@ final class DeadLetterAdministrator {
       new QueuePlan(RunFacts.SHARED_DEAD_LETTERS, 5_000, false, false, false, List.of(), null);
 
   private final World world;
-  private final SimulatedCluster cluster;
+  private final ClusterView cluster;
   private final Gateway gateway;
   private final Scenario scenario;
 
   /** Most runs never delete the shared queue, because a deletion excuses lost messages. */
   private final boolean deletes;
 
-  DeadLetterAdministrator(
-      World world, SimulatedCluster cluster, Gateway gateway, Scenario scenario) {
+  DeadLetterAdministrator(World world, ClusterView cluster, Gateway gateway, Scenario scenario) {
     this.world = world;
     this.cluster = cluster;
     this.gateway = gateway;
@@ -46,7 +45,7 @@ final class DeadLetterAdministrator {
         world.chance().between(1, PAUSE_MICROS_MAX),
         () -> {
           if (!world.faults().areOver()) {
-            SimulatedNode node = cluster.nodeToCall();
+            Endpoint node = cluster.nodeToCall();
             if (node != null) {
               act(new Connection(world, node), world.chance());
             }

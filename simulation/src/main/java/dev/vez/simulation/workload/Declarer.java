@@ -5,10 +5,10 @@ import dev.vez.domain.config.Settings;
 import dev.vez.domain.config.SettingsChange;
 import dev.vez.domain.config.Target;
 import dev.vez.simulation.audit.AuditedAnswer;
-import dev.vez.simulation.cluster.SimulatedCluster;
+import dev.vez.simulation.cluster.ClusterView;
 import dev.vez.simulation.world.Connection;
+import dev.vez.simulation.world.Endpoint;
 import dev.vez.simulation.world.SeededRandom;
-import dev.vez.simulation.world.SimulatedNode;
 import dev.vez.simulation.world.World;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -29,13 +29,13 @@ final class Declarer {
   private record Plain(Target target, Settings settings) {}
 
   private final World world;
-  private final SimulatedCluster cluster;
+  private final ClusterView cluster;
   private final Gateway gateway;
   private final boolean hasRates;
   private final List<Plain> targets = new ArrayList<>();
   private final Set<Plain> calm = new HashSet<>();
 
-  Declarer(World world, SimulatedCluster cluster, Gateway gateway, Scenario scenario) {
+  Declarer(World world, ClusterView cluster, Gateway gateway, Scenario scenario) {
     this.world = world;
     this.cluster = cluster;
     this.gateway = gateway;
@@ -115,7 +115,7 @@ final class Declarer {
 
   /** Declares a target if its queue exists. Runs {@code onDone} unless the outcome is uncertain. */
   private void declare(Target target, Settings settings, Runnable onDone) {
-    SimulatedNode node = cluster.nodeToCall();
+    Endpoint node = cluster.nodeToCall();
     if (node != null) {
       gateway.declare(
           new Connection(world, node),

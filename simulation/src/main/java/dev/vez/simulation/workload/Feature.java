@@ -29,16 +29,20 @@ public enum Feature {
   UNUSUAL_REQUESTS,
 
   /** Producers send messages again with the retry key of their request. */
-  RETRY_KEYS;
+  RETRY_KEYS,
+
+  /** The queues are divided among several Raft groups, which are created, moved and deleted. */
+  GROUPS;
 
   private static final int PERCENT = 35;
+  private static final int GROUPS_PERCENT = 55;
 
   /** Returns the features of a seed. Each is drawn independently of the others and of the run. */
   public static Set<Feature> of(long seed) {
     SeededRandom chance = new SeededRandom(~seed);
     Set<Feature> drawn = EnumSet.noneOf(Feature.class);
     for (Feature feature : values()) {
-      if (chance.percent(PERCENT)) {
+      if (chance.percent(feature == GROUPS ? GROUPS_PERCENT : PERCENT)) {
         drawn.add(feature);
       }
     }

@@ -4,12 +4,12 @@ import dev.vez.domain.id.LeaseId;
 import dev.vez.simulation.audit.AuditedAnswer;
 import dev.vez.simulation.audit.Event;
 import dev.vez.simulation.audit.Event.Verb;
-import dev.vez.simulation.cluster.SimulatedCluster;
+import dev.vez.simulation.cluster.ClusterView;
 import dev.vez.simulation.workload.Transport.Protocol;
 import dev.vez.simulation.world.Connection;
+import dev.vez.simulation.world.Endpoint;
 import dev.vez.simulation.world.FaultKind;
 import dev.vez.simulation.world.SeededRandom;
-import dev.vez.simulation.world.SimulatedNode;
 import dev.vez.simulation.world.World;
 import java.util.ArrayDeque;
 import java.util.LinkedHashMap;
@@ -79,7 +79,7 @@ final class HonestWorker {
   }
 
   private final World world;
-  private final SimulatedCluster cluster;
+  private final ClusterView cluster;
   private final Gateway gateway;
   private final String queue;
   private final WorkerPlan plan;
@@ -109,8 +109,7 @@ final class HonestWorker {
   /** Virtual time until which the worker is suspended. */
   private long resumedAtMicros;
 
-  HonestWorker(
-      World world, SimulatedCluster cluster, Gateway gateway, String queue, WorkerPlan plan) {
+  HonestWorker(World world, ClusterView cluster, Gateway gateway, String queue, WorkerPlan plan) {
     this.world = world;
     this.cluster = cluster;
     this.gateway = gateway;
@@ -183,7 +182,7 @@ final class HonestWorker {
   }
 
   private void connect() {
-    SimulatedNode node = cluster.nodeToCall();
+    Endpoint node = cluster.nodeToCall();
     if (node == null) {
       reconnect();
       return;

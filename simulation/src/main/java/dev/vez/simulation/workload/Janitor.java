@@ -6,10 +6,10 @@ import dev.vez.domain.config.SettingsChange;
 import dev.vez.domain.config.Target;
 import dev.vez.ports.api.Purge;
 import dev.vez.simulation.audit.Event.Verb;
-import dev.vez.simulation.cluster.SimulatedCluster;
+import dev.vez.simulation.cluster.ClusterView;
 import dev.vez.simulation.world.Connection;
+import dev.vez.simulation.world.Endpoint;
 import dev.vez.simulation.world.SeededRandom;
-import dev.vez.simulation.world.SimulatedNode;
 import dev.vez.simulation.world.World;
 
 /** Repairs queues and stops jobs while messages are being delivered, until faults end. */
@@ -23,11 +23,11 @@ final class Janitor {
   private static final long EXTENSION_MILLIS_MAX = 60_000;
 
   private final World world;
-  private final SimulatedCluster cluster;
+  private final ClusterView cluster;
   private final Gateway gateway;
   private final Scenario scenario;
 
-  Janitor(World world, SimulatedCluster cluster, Gateway gateway, Scenario scenario) {
+  Janitor(World world, ClusterView cluster, Gateway gateway, Scenario scenario) {
     this.world = world;
     this.cluster = cluster;
     this.gateway = gateway;
@@ -61,7 +61,7 @@ final class Janitor {
   }
 
   private void stop(ConsumerMessage job) {
-    SimulatedNode node = cluster.nodeToCall();
+    Endpoint node = cluster.nodeToCall();
     SeededRandom chance = world.chance();
     if (node == null || world.faults().areOver()) {
       return;
@@ -83,7 +83,7 @@ final class Janitor {
 
   /** Replaces scripts by equivalent ones, and prolongs new leases. */
   private void update(QueuePlan queue) {
-    SimulatedNode node = cluster.nodeToCall();
+    Endpoint node = cluster.nodeToCall();
     SeededRandom chance = world.chance();
     if (node != null) {
       Settings all =
@@ -100,7 +100,7 @@ final class Janitor {
 
   /** Runs the script again for all messages. They keep their tenants and limits. */
   private void rekey(QueuePlan queue) {
-    SimulatedNode node = cluster.nodeToCall();
+    Endpoint node = cluster.nodeToCall();
     if (node != null) {
       gateway.rekey(new Connection(world, node), queue.name());
     }
@@ -108,7 +108,7 @@ final class Janitor {
 
   /** Removes all messages, or filters them by tenant or age. */
   private void purge(QueuePlan queue) {
-    SimulatedNode node = cluster.nodeToCall();
+    Endpoint node = cluster.nodeToCall();
     SeededRandom chance = world.chance();
     if (node != null) {
       gateway.purge(

@@ -1,11 +1,13 @@
 package dev.vez.simulation.workload;
 
+import dev.vez.domain.id.GroupId;
+import dev.vez.domain.record.NamedGroup;
 import dev.vez.engine.access.ClientAccess;
 import dev.vez.ports.api.ApiKeyAdmin;
-import dev.vez.ports.api.ApiKeyInfo;
 import dev.vez.ports.api.Authentication;
 import dev.vez.ports.api.Caller;
 import dev.vez.ports.api.NewApiKey;
+import dev.vez.ports.api.UseCases;
 import dev.vez.ports.result.Done;
 import dev.vez.ports.result.Rejection;
 import dev.vez.ports.result.Result;
@@ -16,6 +18,8 @@ import dev.vez.simulation.world.SimulatedNode;
 import dev.vez.simulation.world.World;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
 
 /**
  * Creates and revokes API keys. Meanwhile, and for some time after that, clients use the keys at
@@ -68,7 +72,7 @@ final class KeyAdministrator {
     if (world.faults().areOver()) {
       return;
     }
-    SimulatedNode node = cluster.nodeToCall();
+    SimulatedNode node = cluster.nodeToCall(GroupId.DEFAULT);
     if (node != null) {
       int incarnation = node.incarnation();
       world.listen(
@@ -90,7 +94,7 @@ final class KeyAdministrator {
     if (used.isRevoked || world.faults().areOver()) {
       return;
     }
-    SimulatedNode node = cluster.nodeToCall();
+    SimulatedNode node = cluster.nodeToCall(GroupId.DEFAULT);
     if (node != null) {
       if (world.faults().strikesPercent(ISOLATED_PERCENT)) {
         cluster.isolateAnyNode(chance().between(1, ISOLATED_MILLIS_MAX));
@@ -121,7 +125,9 @@ final class KeyAdministrator {
         connect(used, chance().any(ready));
       }
     }
-    world.afterMicros(chance().skewed(1, USE_EVERY_MICROS_MAX), () -> use(used));
+    // A use costs an entry in each group.
+    long groups = 1L + world.groups().directory().groups().size();
+    world.afterMicros(groups * groups * chance().skewed(1, USE_EVERY_MICROS_MAX), () -> use(used));
   }
 
   private void connect(UsedKey used, SimulatedNode node) {
@@ -148,13 +154,31 @@ final class KeyAdministrator {
     call(used, session);
   }
 
-  /** Makes a call that the node executes itself, and so even without contact to the others. */
+  /**
+   * Makes calls that the node executes itself: in {@code default}, and in each group that it leads.
+   */
   private void call(UsedKey used, Session session) {
+    UseCases useCases = session.node().access().useCases();
+    expectRejectionIfRevoked(used, session, () -> useCases.apiKeys(session.caller()).list());
+    for (NamedGroup group : world.groups().directory().groups()) {
+      if (session.node().isLeader(group.id())) {
+        useCases
+            .of(group.id())
+            .ifPresent(
+                own ->
+                    expectRejectionIfRevoked(
+                        used, session, () -> own.queues(session.caller()).listQueues()));
+      }
+    }
+  }
+
+  private <T> void expectRejectionIfRevoked(
+      UsedKey used, Session session, Supplier<CompletionStage<Result<T>>> call) {
     boolean wasRevoked = used.isRevoked;
     world.listen(
-        session.node().access().useCases().apiKeys(session.caller()).list(),
+        call.get(),
         result -> {
-          if (wasRevoked && result instanceof Result.Accepted<List<ApiKeyInfo>>) {
+          if (wasRevoked && result instanceof Result.Accepted<T>) {
             world.happened(new Event.RevokedKeyAccepted(session.node().id(), used.key.id()));
           }
         });

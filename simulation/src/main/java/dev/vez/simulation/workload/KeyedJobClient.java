@@ -26,7 +26,7 @@ import dev.vez.ports.delivery.Settlement.AckAndPublish.Next;
 import dev.vez.ports.result.Result;
 import dev.vez.simulation.audit.Event;
 import dev.vez.simulation.audit.Invariant;
-import dev.vez.simulation.cluster.SimulatedCluster;
+import dev.vez.simulation.cluster.ClusterView;
 import dev.vez.simulation.world.SeededRandom;
 import dev.vez.simulation.world.World;
 import java.nio.charset.StandardCharsets;
@@ -42,7 +42,7 @@ import java.util.Map;
  */
 final class KeyedJobClient {
 
-  private static final String QUEUE = "named-jobs";
+  static final String QUEUE = "named-jobs";
   private static final List<String> TENANTS = List.of("acme", "zenith");
   private static final List<String> KEYS = List.of("a", "b", "c", "d");
   private static final List<Recurrence> RULES =
@@ -69,7 +69,7 @@ final class KeyedJobClient {
   private final Map<MessageId, Long> ackedAt = new HashMap<>();
   private boolean hasQueue;
 
-  KeyedJobClient(World world, SimulatedCluster cluster, Scenario scenario) {
+  KeyedJobClient(World world, ClusterView cluster, Scenario scenario) {
     this.world = world;
     this.calls = new ShortCalls(world, cluster);
     this.publishes = new CheckedPublishes(world, calls);

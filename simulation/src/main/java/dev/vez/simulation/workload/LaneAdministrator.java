@@ -6,10 +6,10 @@ import dev.vez.domain.config.SettingsChange;
 import dev.vez.domain.config.Target;
 import dev.vez.ports.api.Purge;
 import dev.vez.ports.delivery.MessageContent;
-import dev.vez.simulation.cluster.SimulatedCluster;
+import dev.vez.simulation.cluster.ClusterView;
 import dev.vez.simulation.world.Connection;
+import dev.vez.simulation.world.Endpoint;
 import dev.vez.simulation.world.SeededRandom;
-import dev.vez.simulation.world.SimulatedNode;
 import dev.vez.simulation.world.World;
 import java.util.List;
 import java.util.function.BooleanSupplier;
@@ -26,11 +26,11 @@ final class LaneAdministrator {
   private static final List<Long> CALM_MICROS = List.of(1L, 10_000_000L, 60_000_000L);
 
   private final World world;
-  private final SimulatedCluster cluster;
+  private final ClusterView cluster;
   private final Gateway gateway;
   private final Scenario scenario;
 
-  LaneAdministrator(World world, SimulatedCluster cluster, Gateway gateway, Scenario scenario) {
+  LaneAdministrator(World world, ClusterView cluster, Gateway gateway, Scenario scenario) {
     this.world = world;
     this.cluster = cluster;
     this.gateway = gateway;
@@ -55,7 +55,7 @@ final class LaneAdministrator {
       world.afterMicros(
           micros,
           () -> {
-            SimulatedNode node = isDrained.getAsBoolean() ? null : cluster.nodeToCall();
+            Endpoint node = isDrained.getAsBoolean() ? null : cluster.nodeToCall();
             if (node != null) {
               for (QueuePlan queue : scenario.queues()) {
                 gateway.update(
@@ -73,7 +73,7 @@ final class LaneAdministrator {
         world.chance().between(1, PAUSE_MICROS_MAX),
         () -> {
           if (!world.faults().areOver()) {
-            SimulatedNode node = cluster.nodeToCall();
+            Endpoint node = cluster.nodeToCall();
             if (node != null) {
               act(new Connection(world, node), world.chance(), pauses);
             }

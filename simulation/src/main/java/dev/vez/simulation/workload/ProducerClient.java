@@ -1,17 +1,18 @@
 package dev.vez.simulation.workload;
 
+import dev.vez.domain.id.GroupId;
 import dev.vez.domain.message.LimitAmount;
 import dev.vez.domain.message.Publication;
 import dev.vez.ports.api.PublishSequence;
 import dev.vez.ports.api.Purge;
 import dev.vez.simulation.audit.AuditedAnswer;
 import dev.vez.simulation.audit.FailurePlan;
-import dev.vez.simulation.cluster.SimulatedCluster;
+import dev.vez.simulation.cluster.ClusterView;
 import dev.vez.simulation.world.Connection;
+import dev.vez.simulation.world.Endpoint;
 import dev.vez.simulation.world.FaultKind;
 import dev.vez.simulation.world.Faults;
 import dev.vez.simulation.world.SeededRandom;
-import dev.vez.simulation.world.SimulatedNode;
 import dev.vez.simulation.world.World;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -71,7 +72,7 @@ final class ProducerClient {
   private static final int SAME_KEY_PERCENT = 15;
 
   private final World world;
-  private final SimulatedCluster cluster;
+  private final ClusterView cluster;
   private final Gateway gateway;
   private final Scenario scenario;
   private @Nullable Connection connection;
@@ -84,7 +85,7 @@ final class ProducerClient {
 
   private int left;
 
-  ProducerClient(World world, SimulatedCluster cluster, Gateway gateway, Scenario scenario) {
+  ProducerClient(World world, ClusterView cluster, Gateway gateway, Scenario scenario) {
     this.world = world;
     this.cluster = cluster;
     this.gateway = gateway;
@@ -115,7 +116,7 @@ final class ProducerClient {
 
   /** Removes all messages, so that the burst replaces some of them meanwhile. */
   private void purgeSometimes(QueuePlan queue) {
-    SimulatedNode node = chance().percent(PURGE_PERCENT) ? cluster.nodeToCall() : null;
+    Endpoint node = chance().percent(PURGE_PERCENT) ? cluster.nodeToCall() : null;
     if (node != null) {
       gateway.purge(new Connection(world, node), new Purge(queue.name(), null, 0));
     }
@@ -147,6 +148,11 @@ final class ProducerClient {
       } else if (tenant.equals(TenantPlan.BOUND_TENANT) && isUnusual()) {
         limits = plan.voluntary().isEmpty() ? limits : Map.of(plan.voluntary().getFirst() + 1, 2);
       }
+    }
+    if (world.group() != GroupId.DEFAULT.number()
+        && queue.hasScript()
+        && chance().percent(MISTAKE_PERCENT)) {
+      amounts = List.of(new LimitAmount("limit-of-default", 1));
     }
     long number = world.nextNumber();
     send(
@@ -192,7 +198,7 @@ final class ProducerClient {
   }
 
   private void cancel(QueuePlan queue) {
-    SimulatedNode node = cluster.nodeToCall();
+    Endpoint node = cluster.nodeToCall();
     if (node != null) {
       String tenant = queue.tenants() == null ? "" : chance().any(queue.flows()).tenant();
       gateway.cancel(
@@ -203,7 +209,7 @@ final class ProducerClient {
   private void send(SentMessage message) {
     Connection current = connection;
     if (current == null || !current.isOpen() || chance().oneIn(100)) {
-      SimulatedNode node = cluster.nodeToCall();
+      Endpoint node = cluster.nodeToCall();
       if (node == null) {
         return;
       }

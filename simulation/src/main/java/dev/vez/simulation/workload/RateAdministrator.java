@@ -2,10 +2,10 @@ package dev.vez.simulation.workload;
 
 import dev.vez.simulation.audit.AuditedAnswer;
 import dev.vez.simulation.audit.RateLimit;
-import dev.vez.simulation.cluster.SimulatedCluster;
+import dev.vez.simulation.cluster.ClusterView;
 import dev.vez.simulation.world.Connection;
+import dev.vez.simulation.world.Endpoint;
 import dev.vez.simulation.world.SeededRandom;
-import dev.vez.simulation.world.SimulatedNode;
 import dev.vez.simulation.world.World;
 import java.util.HashSet;
 import java.util.Set;
@@ -26,14 +26,14 @@ final class RateAdministrator {
   private static final RateLimit MORE_GENEROUS = new RateLimit(4_000 * TOKEN, 20 * TOKEN);
 
   private final World world;
-  private final SimulatedCluster cluster;
+  private final ClusterView cluster;
   private final Gateway gateway;
   private final Scenario scenario;
 
   /** Shared limits that have their final value. */
   private final Set<String> calm = new HashSet<>();
 
-  RateAdministrator(World world, SimulatedCluster cluster, Gateway gateway, Scenario scenario) {
+  RateAdministrator(World world, ClusterView cluster, Gateway gateway, Scenario scenario) {
     this.world = world;
     this.cluster = cluster;
     this.gateway = gateway;
@@ -121,7 +121,7 @@ final class RateAdministrator {
   }
 
   private void set(String name, String value, Consumer<AuditedAnswer> onAnswer) {
-    SimulatedNode node = cluster.nodeToCall();
+    Endpoint node = cluster.nodeToCall();
     if (node != null) {
       gateway.setConfig(new Connection(world, node), PREFIX + name, value, onAnswer);
     }

@@ -83,8 +83,13 @@ public record Scenario(
   /** A job that always fails becomes a dead letter after about an hour and a half. */
   private static final long WORKERS_DRAIN_MILLIS_MAX = 10_000_000;
 
-  /** Half of all runs use a standalone node. */
+  /** Half of the runs without named groups use a standalone node. */
   private static final List<Integer> NODES = List.of(1, 1, 1, 1, 1, 1, 2, 3, 3, 3, 4, 5);
+
+  /** Groups can only move among four or more nodes. */
+  private static final List<Integer> NODES_WITH_GROUPS = List.of(1, 1, 1, 2, 3, 3, 4, 4, 4, 5);
+
+  private static final int NAMED_GROUPS_MAX = 3;
 
   /** Draws a scenario. */
   public static Scenario draw(SeededRandom chance, Set<Feature> features) {
@@ -123,6 +128,9 @@ public record Scenario(
             ClusterRates.draw(chance),
             options(chance),
             null);
+    if (scenario.has(Feature.GROUPS)) {
+      return scenario.withGroups(chance);
+    }
     if (scenario.isAboutWorkers()) {
       return scenario.with(WorkerPlan.draw(chance), chance.between(1, WORKER_JOBS_MAX));
     }
@@ -130,6 +138,60 @@ public record Scenario(
       return scenario.withoutMessages();
     }
     return scenario.isAboutLimits() ? scenario.withTwoLimits() : scenario;
+  }
+
+  /** Returns a shorter copy that allows named groups, whose nodes always call each other. */
+  private Scenario withGroups(SeededRandom chance) {
+    long shorter = 2 * chance.between(6_000L, 20_000L);
+    int fewer = chance.between(50, MESSAGES_MAX / 4);
+    return new Scenario(
+        features,
+        shorter,
+        sharedLimits,
+        rateChangeEveryMillis,
+        queues,
+        producers,
+        fewer,
+        2_000 * shorter * producers / fewer,
+        bodyBytesMax,
+        keyedPercent,
+        consumers,
+        manners,
+        churnEveryMillis,
+        redriveEveryMillis,
+        deadLettersPercent,
+        faults,
+        chance.any(NODES_WITH_GROUPS),
+        cluster.withoutMembershipChanges(),
+        options.withGroupsMax(NAMED_GROUPS_MAX),
+        null);
+  }
+
+  /** Returns one of several parts of the workload, with its own features and names. */
+  Scenario part(
+      int parts, List<Feature> ownFeatures, List<String> ownLimits, List<QueuePlan> ownQueues) {
+    int ownProducers = Math.ceilDiv(producers, parts);
+    return new Scenario(
+        ownFeatures,
+        millis,
+        ownLimits,
+        rateChangeEveryMillis * parts,
+        ownQueues,
+        ownProducers,
+        messagesMax / parts,
+        sendEveryMicros * parts * ownProducers / producers,
+        bodyBytesMax,
+        keyedPercent,
+        Math.ceilDiv(consumers, parts),
+        manners,
+        churnEveryMillis * parts,
+        redriveEveryMillis * parts,
+        deadLettersPercent,
+        faults,
+        nodes,
+        cluster,
+        options,
+        null);
   }
 
   /** Whether the workload uses a feature. Runs about workers, API keys or two limits use none. */
@@ -179,6 +241,9 @@ public record Scenario(
    * each other can agree on them.
    */
   int keyAdministrators() {
+    if (has(Feature.GROUPS)) {
+      return 0; // The GroupPlan decides.
+    }
     return isAboutKeys() ? 5 : isRouted() ? 1 : 0;
   }
 
@@ -252,6 +317,7 @@ public record Scenario(
    */
   boolean isAboutLimits() {
     return workers == null
+        && !has(Feature.GROUPS)
         && !hasTenantSettings()
         && millis / 54 % 2 == 1 // Without hasSharedLimits().
         && millis / 432 % 4 == 3; // Random, like isRouted().

@@ -6,9 +6,9 @@ import dev.vez.ports.delivery.SubscribeRequest;
 import dev.vez.ports.delivery.Subscription;
 import dev.vez.ports.result.Rejection;
 import dev.vez.ports.result.Result;
-import dev.vez.simulation.cluster.SimulatedCluster;
+import dev.vez.simulation.cluster.ClusterView;
 import dev.vez.simulation.world.Connection;
-import dev.vez.simulation.world.SimulatedNode;
+import dev.vez.simulation.world.Endpoint;
 import dev.vez.simulation.world.World;
 import java.util.ArrayList;
 import java.util.List;
@@ -25,15 +25,15 @@ final class ShortCalls {
   private static final long RECEIVE_MICROS = 100_000;
 
   private final World world;
-  private final SimulatedCluster cluster;
+  private final ClusterView cluster;
 
-  ShortCalls(World world, SimulatedCluster cluster) {
+  ShortCalls(World world, ClusterView cluster) {
     this.world = world;
     this.cluster = cluster;
   }
 
   /** Makes a call, and ignores a rejection. */
-  <T> void call(Function<SimulatedNode, CompletionStage<Result<T>>> call, Consumer<T> onAccepted) {
+  <T> void call(Function<Endpoint, CompletionStage<Result<T>>> call, Consumer<T> onAccepted) {
     ask(
         call,
         result -> {
@@ -43,9 +43,8 @@ final class ShortCalls {
         });
   }
 
-  <T> void ask(
-      Function<SimulatedNode, CompletionStage<Result<T>>> call, Consumer<Result<T>> onAnswer) {
-    SimulatedNode node = cluster.nodeToCall();
+  <T> void ask(Function<Endpoint, CompletionStage<Result<T>>> call, Consumer<Result<T>> onAnswer) {
+    Endpoint node = cluster.nodeToCall();
     if (node != null) {
       Connection connection = new Connection(world, node);
       connection.toNode(
@@ -57,7 +56,7 @@ final class ShortCalls {
 
   /** Subscribes for a moment, as the call {@code Receive} does. */
   void receive(String queue, Consumer<Delivery> handler) {
-    SimulatedNode node = cluster.nodeToCall();
+    Endpoint node = cluster.nodeToCall();
     if (node == null) {
       return;
     }

@@ -3,10 +3,10 @@ package dev.vez.simulation.workload;
 import dev.vez.domain.config.TenantSettings;
 import dev.vez.simulation.audit.AuditedAnswer;
 import dev.vez.simulation.audit.RateLimit;
-import dev.vez.simulation.cluster.SimulatedCluster;
+import dev.vez.simulation.cluster.ClusterView;
 import dev.vez.simulation.world.Connection;
+import dev.vez.simulation.world.Endpoint;
 import dev.vez.simulation.world.SeededRandom;
-import dev.vez.simulation.world.SimulatedNode;
 import dev.vez.simulation.world.World;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -28,7 +28,7 @@ final class TenantSettingAdministrator {
   private static final long TOKEN = 1_000_000;
 
   private final World world;
-  private final SimulatedCluster cluster;
+  private final ClusterView cluster;
   private final Gateway gateway;
   private final Declarer declarer;
   private final List<String> names = new ArrayList<>();
@@ -36,8 +36,7 @@ final class TenantSettingAdministrator {
   /** Names of entries that are removed for good. */
   private final Set<String> calm = new HashSet<>();
 
-  TenantSettingAdministrator(
-      World world, SimulatedCluster cluster, Gateway gateway, Scenario scenario) {
+  TenantSettingAdministrator(World world, ClusterView cluster, Gateway gateway, Scenario scenario) {
     this.world = world;
     this.cluster = cluster;
     this.gateway = gateway;
@@ -139,7 +138,7 @@ final class TenantSettingAdministrator {
   }
 
   private void set(String name, String value, Consumer<AuditedAnswer> onAnswer) {
-    SimulatedNode node = cluster.nodeToCall();
+    Endpoint node = cluster.nodeToCall();
     if (node != null) {
       gateway.setConfig(new Connection(world, node), name, value, onAnswer);
     }

@@ -11,9 +11,9 @@ import dev.vez.ports.api.QueueSummary;
 import dev.vez.ports.storage.RecordImage;
 import dev.vez.simulation.audit.Event;
 import dev.vez.simulation.audit.RunFacts;
-import dev.vez.simulation.cluster.SimulatedCluster;
+import dev.vez.simulation.cluster.ClusterView;
 import dev.vez.simulation.world.Connection;
-import dev.vez.simulation.world.SimulatedNode;
+import dev.vez.simulation.world.Endpoint;
 import dev.vez.simulation.world.World;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -24,8 +24,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 
 /**
- * All clients of a run. Once faults have ended, healthy consumers replace the others and empty all
- * queues.
+ * All clients of one Raft group. Once faults have ended, healthy consumers replace the others and
+ * empty all queues.
  */
 public final class Workload {
 
@@ -39,7 +39,7 @@ public final class Workload {
   private static final long STEADY_MICROS_MAX = 60_000_000;
 
   private final World world;
-  private final SimulatedCluster cluster;
+  private final ClusterView cluster;
   private final Scenario scenario;
   private final Gateway gateway;
   private final Janitor janitor;
@@ -54,7 +54,7 @@ public final class Workload {
   private boolean hasCalmedAgain;
   private boolean drained;
 
-  public Workload(World world, SimulatedCluster cluster, Scenario scenario) {
+  public Workload(World world, ClusterView cluster, Scenario scenario) {
     this.world = world;
     this.cluster = cluster;
     this.scenario = scenario;
@@ -74,7 +74,7 @@ public final class Workload {
     rates.start();
     keys.start();
     for (int i = 0; i < scenario.keyAdministrators(); i++) {
-      new KeyAdministrator(world, cluster).start();
+      new KeyAdministrator(world, cluster.whole()).start();
     }
     for (int i = 0; i < scenario.producers(); i++) {
       new ProducerClient(world, cluster, gateway, scenario).start();
@@ -113,7 +113,7 @@ public final class Workload {
       world.afterMicros(
           world.chance().skewed(0, LOST_MICROS_MAX),
           () -> {
-            SimulatedNode node = cluster.nodeToCall();
+            Endpoint node = cluster.nodeToCall();
             if (node != null) {
               gateway.extendLost(
                   new Connection(world, node),
@@ -143,7 +143,7 @@ public final class Workload {
             long micros =
                 TimeUnit.MILLISECONDS.toMicros(
                     world.chance().between(1, plan.brokerSuspendedMillisMax()));
-            cluster.readyNodes().forEach(node -> node.suspend(micros));
+            cluster.whole().readyNodes().forEach(node -> node.suspend(micros));
             world.afterMicros(micros, () -> suspendLater(plan));
           }
         });
@@ -186,15 +186,17 @@ public final class Workload {
   }
 
   private void check(BooleanSupplier isQuiet) {
-    SimulatedNode node = cluster.nodeToCall();
+    Endpoint node = cluster.nodeToCall();
     if (node != null) {
       Connection connection = new Connection(world, node);
       if (healthy.isEmpty()) {
-        remaining = "node " + node.id() + " has not listed its queues" + cluster.describe();
+        remaining = "node " + node.id() + " has not listed its queues" + cluster.whole().describe();
       }
-      gateway.list(connection, (queues, index) -> judge(connection, queues, index, isQuiet));
+      gateway.list(
+          connection,
+          (queues, index) -> judge(connection, withoutTemporary(queues), index, isQuiet));
     } else {
-      remaining = "no node is ready" + cluster.describe();
+      remaining = "no node is ready" + cluster.whole().describe();
     }
     world.afterMicros(
         // Jobs of workers take much longer.
@@ -204,6 +206,10 @@ public final class Workload {
             check(isQuiet);
           }
         });
+  }
+
+  private static List<QueueSummary> withoutTemporary(List<QueueSummary> queues) {
+    return queues.stream().filter(queue -> !queue.name().startsWith(RunFacts.TEMPORARY)).toList();
   }
 
   private void judge(
@@ -235,7 +241,7 @@ public final class Workload {
             + quiet
             + "; all nodes at the same index: "
             + inStep
-            + (inStep ? "" : cluster.describe());
+            + (inStep ? "" : cluster.whole().describe());
     if (filled.isEmpty() && quiet && inStep && !drained) {
       List<String> names = queues.stream().map(QueueSummary::name).toList();
       gateway.listConfig(connection, entries -> finish(names, index, entries, isQuiet));

@@ -15,6 +15,7 @@ import dev.vez.domain.record.RecordKey;
 import dev.vez.domain.record.SettingsRecord;
 import dev.vez.ports.storage.RecordImage;
 import dev.vez.simulation.audit.Event.Misstep;
+import dev.vez.simulation.audit.RunFacts;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -51,8 +52,27 @@ final class CatalogueReading {
       }
     }
     return commands.stream()
-        .map(command -> new Executed(command, changes(command, created)))
+        .map(
+            command ->
+                new Executed(
+                    command,
+                    isForOtherGroup(command, mutations) ? List.of() : changes(command, created)))
         .toList();
+  }
+
+  /**
+   * A few names change their Raft group during a run. The mutations show whether this group has
+   * accepted their settings, and {@link GroupLedger} checks that it was right to.
+   */
+  private static boolean isForOtherGroup(Command command, List<Mutation> mutations) {
+    return command instanceof ChangeSettings(var change, _)
+        && (change.target().queue().startsWith(RunFacts.TEMPORARY)
+            || change.target().key().equals(RunFacts.ANCHOR))
+        && mutations.stream()
+            .noneMatch(
+                each ->
+                    each instanceof Mutation.Put(SettingsRecord stored, _)
+                        && stored.target().equals(change.target()));
   }
 
   /** Returns the settings that are wrong after the entry that was read last. */

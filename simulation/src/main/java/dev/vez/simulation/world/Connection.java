@@ -10,7 +10,7 @@ public final class Connection {
   private static final long CALM_MICROS_MAX = 1_000;
 
   private final World world;
-  private final SimulatedNode node;
+  private final Endpoint node;
   private final int incarnation;
   private final long number;
   private long lastAtNode;
@@ -18,7 +18,7 @@ public final class Connection {
   private boolean brokenOff;
 
   /** Connects to the current incarnation of a node. */
-  public Connection(World world, SimulatedNode node) {
+  public Connection(World world, Endpoint node) {
     this.world = world;
     this.node = node;
     this.incarnation = node.incarnation();
@@ -34,7 +34,7 @@ public final class Connection {
     return incarnation;
   }
 
-  public SimulatedNode node() {
+  public Endpoint node() {
     return node;
   }
 
@@ -57,7 +57,7 @@ public final class Connection {
 
   /** A suspended node reads the request when it is resumed. */
   private void arrive(Runnable arrival) {
-    long micros = node.suspendedMicros();
+    long micros = node.host().suspendedMicros();
     if (micros > 0) {
       later(world.nowNanos() + 1_000 * micros, () -> arrive(arrival));
     } else {

@@ -61,5 +61,17 @@ public enum FaultKind {
   /** A connection between two nodes stalls for a while, as when packets are lost. */
   STALLED_CONNECTION,
   /** A node leaves a group or comes back. */
-  MEMBERSHIP_CHANGE
+  MEMBERSHIP_CHANGE,
+  /** One node receives nothing of the group {@code default} for a while, but all other messages. */
+  DEFAULT_DELAYED,
+  /** The group {@code default} has no leader until all other groups have made progress. */
+  DEFAULT_OUTAGE,
+  /** The power fails while a replica is being created or deleted. */
+  POWER_LOSS_IN_REPLICA_CHANGE,
+  /** A named group is moved to other nodes. */
+  GROUP_MOVED,
+  /** A named group is deleted while clients use its names. */
+  GROUP_DELETED,
+  /** A node loses its disk, and joins again with the same ID. */
+  NODE_REPLACED
 }

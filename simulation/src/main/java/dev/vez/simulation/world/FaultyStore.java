@@ -83,6 +83,9 @@ final class FaultyStore implements StateStore {
     }
     store.write(write);
     digest.follow(write.mutations());
+    if (world.logWatch().isNew(write.position().index())) {
+      world.groups().follow(world.group(), write.mutations());
+    }
     Event.Scheduled scheduled = reading.read(write);
     world.happened(
         new Event.EntryWritten(

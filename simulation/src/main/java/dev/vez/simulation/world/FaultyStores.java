@@ -1,5 +1,6 @@
 package dev.vez.simulation.world;
 
+import dev.vez.domain.id.GroupId;
 import dev.vez.ports.storage.AppliedPosition;
 import dev.vez.ports.storage.InMemoryStateStore;
 import dev.vez.ports.storage.InMemoryStateStores;
@@ -9,10 +10,11 @@ import dev.vez.ports.storage.StateStoreFactory;
 import dev.vez.simulation.audit.Event;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
-import org.jspecify.annotations.Nullable;
+import java.util.TreeMap;
 
-/** The store of one incarnation of a node, on a disk that survives it. It fails at random. */
+/** The stores of one incarnation of a node, on a disk that survives it. They fail at random. */
 final class FaultyStores implements StateStoreFactory {
 
   private final World world;
@@ -20,7 +22,7 @@ final class FaultyStores implements StateStoreFactory {
   private final InMemoryStateStores disk;
   private final int incarnation;
   private final boolean isReplicated;
-  private @Nullable InMemoryStateStore opened;
+  private final Map<Integer, InMemoryStateStore> opened = new TreeMap<>();
 
   FaultyStores(
       World world,
@@ -37,41 +39,48 @@ final class FaultyStores implements StateStoreFactory {
 
   @Override
   public StateStore open(int group) {
+    if (group != GroupId.DEFAULT.number()) {
+      node.mayLosePower();
+    }
+    World ofGroup = world.of(group);
     InMemoryStateStore store = disk.open(group);
-    opened = store;
+    opened.put(group, store);
     RecordImage image = store.image();
     KeptDigest digest = new KeptDigest(image);
     if (!isReplicated) {
-      world.logWatch().reopened(store.applied().index(), image);
+      world.groups().reopened(group, image);
+      ofGroup.logWatch().reopened(store.applied().index(), image);
     }
-    world.happened(new Event.StoreOpened(node.id(), store.applied().index(), digest.total()));
+    ofGroup.happened(new Event.StoreOpened(node.id(), store.applied().index(), digest.total()));
     return new FaultyStore(
-        world,
+        ofGroup,
         node,
         incarnation,
         store,
-        new EntryReading(world.logWatch(), image),
+        new EntryReading(ofGroup.logWatch(), image),
         digest,
         isReplicated);
   }
 
-  long appliedIndex() {
-    InMemoryStateStore store = opened;
+  long appliedIndex(int group) {
+    InMemoryStateStore store = opened.get(group);
     return store == null ? 0 : store.applied().index();
   }
 
-  /** Returns a copy of everything in the store. It must have been opened. */
-  RecordImage image() {
-    return Objects.requireNonNull(opened).image();
+  /** Returns a copy of everything in a store. It must have been opened. */
+  RecordImage image(int group) {
+    return Objects.requireNonNull(opened.get(group)).image();
   }
 
-  /** Verifies the store if it is open. */
+  /** Verifies the open stores. */
   void recount() {
-    InMemoryStateStore store = opened;
-    if (store != null) {
-      world.happened(
-          new Event.Recounted(node.id(), store.applied().index(), Recount.of(store, List.of())));
-    }
+    opened.forEach(
+        (group, store) ->
+            world
+                .of(group)
+                .happened(
+                    new Event.Recounted(
+                        node.id(), store.applied().index(), Recount.of(store, List.of()))));
   }
 
   @Override
@@ -81,21 +90,26 @@ final class FaultyStores implements StateStoreFactory {
 
   @Override
   public void delete(int group) {
+    node.mayLosePower();
     disk.delete(group);
+    opened.remove(group);
   }
 
   @Override
   public void setAside(int group) {
     disk.setAside(group);
+    opened.remove(group);
   }
 
   @Override
   public AppliedPosition restore(int group, Path checkpoint) {
     AppliedPosition restored = disk.restore(group, checkpoint);
     try (InMemoryStateStore store = disk.open(group)) {
-      world.happened(
-          new Event.SnapshotRestored(
-              node.id(), restored.index(), new KeptDigest(store.image()).total()));
+      world
+          .of(group)
+          .happened(
+              new Event.SnapshotRestored(
+                  node.id(), restored.index(), new KeptDigest(store.image()).total()));
     }
     return restored;
   }

@@ -6,5 +6,6 @@ import dev.vez.simulation.audit.Event;
 @FunctionalInterface
 public interface History {
 
-  void add(Event event);
+  /** Adds an event of the Raft group with this number. Events of whole nodes have the number 0. */
+  void add(int group, Event event);
 }

@@ -40,9 +40,14 @@ final class LogWatch {
     }
   }
 
+  /** Whether no node has written this entry yet. */
+  boolean isNew(long index) {
+    return index > reportedIndex;
+  }
+
   /** Returns true for the first node that writes this entry, and false for all others. */
   boolean isFirst(long index) {
-    if (index <= reportedIndex) {
+    if (!isNew(index)) {
       return false;
     }
     reportedIndex = index;

@@ -2,6 +2,7 @@ package dev.vez.simulation.world;
 
 import dev.vez.domain.id.GroupId;
 import dev.vez.domain.queue.QueueStateMachine;
+import dev.vez.domain.record.MemberRecord;
 import dev.vez.domain.statemachine.LogEntry;
 import dev.vez.domain.statemachine.UnsupportedMachineVersionException;
 import dev.vez.engine.Engine;
@@ -10,39 +11,40 @@ import dev.vez.engine.EnginePorts;
 import dev.vez.engine.access.AccessOptions;
 import dev.vez.engine.access.ClientAccess;
 import dev.vez.engine.access.TokenHash;
-import dev.vez.engine.catalogue.ConfigView;
-import dev.vez.engine.cluster.peer.ClusterSetup;
 import dev.vez.engine.codec.LogEntryCodec;
 import dev.vez.engine.group.GroupStatus;
+import dev.vez.engine.node.Node;
 import dev.vez.engine.standalone.RestoredState;
 import dev.vez.ports.api.CallRouter;
-import dev.vez.ports.api.ConfigAdmin;
 import dev.vez.ports.api.Messaging;
-import dev.vez.ports.api.QueueAdmin;
-import dev.vez.ports.api.QueueMaintenance;
-import dev.vez.ports.api.SettingsAdmin;
+import dev.vez.ports.consensus.ConsensusGroup;
 import dev.vez.ports.consensus.ConsensusGroupFactory;
+import dev.vez.ports.consensus.GroupMember;
 import dev.vez.ports.peers.PeerTransport;
 import dev.vez.ports.runtime.FakeCronParser;
-import dev.vez.ports.runtime.InMemoryClockOffsetStore;
 import dev.vez.ports.runtime.VirtualProcess;
 import dev.vez.ports.storage.AppliedPosition;
+import dev.vez.ports.storage.InMemoryNodeFiles;
+import dev.vez.ports.storage.NodeFiles;
 import dev.vez.ports.storage.RecordImage;
 import dev.vez.ports.storage.StateStore;
+import dev.vez.ports.storage.StoreException;
 import dev.vez.ports.telemetry.Telemetry;
 import dev.vez.simulation.audit.Event;
 import java.nio.file.Path;
-import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Function;
 import java.util.function.IntUnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A node: the real engine with a disk and a clock that survive it. It fails and restarts as the
- * faults demand.
+ * A node: the real {@link Node} with a disk and a clock that survive it. It fails and restarts as
+ * the faults demand.
  */
 public final class SimulatedNode {
 
@@ -54,6 +56,9 @@ public final class SimulatedNode {
 
   private static final TokenHash BOOTSTRAP_KEY = TokenHash.of(BOOTSTRAP_TOKEN);
   private static final int KEYS_MAX = 1_000_000;
+
+  /** Steps of creating or deleting a replica are rare, so they fail much more often than writes. */
+  private static final int POWER_LOSS_ONE_IN_STEPS = 20;
 
   private enum State {
     DOWN,
@@ -67,16 +72,19 @@ public final class SimulatedNode {
       int incarnation,
       VirtualProcess process,
       FaultyStores stores,
-      List<String> threads,
-      Engine engine,
-      Messaging messaging,
+      NodeThreads threads,
+      Node broker,
+      Map<Engine, Messaging> messaging,
       ClientAccess access) {}
 
-  private final NodeSetup setup;
   private final World world;
-  private final InMemoryClockOffsetStore clockOffset = new InMemoryClockOffsetStore();
+  private NodeSetup setup;
+  private NodeFiles files = new InMemoryNodeFiles();
   private State state = State.DOWN;
-  private GroupStatus status = new GroupStatus.Starting();
+
+  /** Whether an operator keeps the node down. */
+  private boolean isHeld;
+
   private @Nullable Life life;
 
   /** Speed deviation of its clocks, in millionths. */
@@ -123,14 +131,14 @@ public final class SimulatedNode {
     return life != null && !dying && lastIncarnation == incarnation;
   }
 
-  /** Whether the node accepts calls and considers itself the leader. */
-  public boolean isServing() {
-    return isReady() && status instanceof GroupStatus.Leading;
+  /** Whether the node accepts calls and considers itself the leader of a group. */
+  public boolean isServing(GroupId group) {
+    return isReady() && isLeader(group);
   }
 
   /** Whether the node considers itself the leader, even if it does not accept calls yet. */
-  public boolean isLeader() {
-    return life != null && !dying && status instanceof GroupStatus.Leading;
+  public boolean isLeader(GroupId group) {
+    return !dying && engine(group).filter(Engine::isLeading).isPresent();
   }
 
   /** Whether the node accepts calls. */
@@ -139,43 +147,62 @@ public final class SimulatedNode {
   }
 
   /** Finds the leader for the calls of this node's clients. */
-  CallRouter router() {
-    return current().engine().router();
+  public CallRouter router() {
+    return broker().router();
   }
 
-  /** Returns the API for sending and settling single messages. The node must be up. */
-  public Messaging messaging() {
-    return relayed(Messaging.class, SimulatedNode::streams);
+  Node broker() {
+    return current().broker();
   }
 
-  /** Returns the API for streams, which only the leader accepts. The node must be up. */
-  public Messaging streams() {
-    return current().messaging();
+  /** Returns the engine of a group; empty if the node is down or has no replica. */
+  public Optional<Engine> engine(GroupId group) {
+    return life == null ? Optional.empty() : life.broker().engine(group);
   }
 
-  /** Returns the API for administrators. The node must be up. */
-  public QueueAdmin admin() {
-    return relayed(QueueAdmin.class, node -> node.current().engine().admin());
+  /** Whether the node's disk has a store of a group. */
+  public boolean hasStore(int group) {
+    return setup.disk().exists(group);
   }
 
-  /** Returns the API for repairing queues. The node must be up. */
-  public QueueMaintenance maintenance() {
-    return relayed(QueueMaintenance.class, node -> node.current().engine().maintenance());
+  /** Returns this node as a member of its cluster. */
+  public MemberRecord member() {
+    return Objects.requireNonNull(setup.cluster()).self();
   }
 
-  /** Returns the API for settings. The node must be up. */
-  public SettingsAdmin settings() {
-    return relayed(SettingsAdmin.class, node -> node.current().engine().settings());
+  /** Returns the newest machine version that the node supports if it starts now. */
+  public int newestMachineVersion() {
+    return setup.newestMachineVersion().getAsInt();
   }
 
-  /** Returns the API for the runtime configuration. The node must be up. */
-  public ConfigAdmin config() {
-    return relayed(ConfigAdmin.class, node -> node.current().engine().config());
+  Messaging messaging(Engine engine) {
+    return current()
+        .messaging()
+        .computeIfAbsent(engine, _ -> setup.fittings().fit(engine.messaging(), world.chance()));
   }
 
-  private <S> S relayed(Class<S> type, Function<SimulatedNode, S> service) {
-    PeerTransport peers = setup.replication().peers(this);
-    return peers == null ? service.apply(this) : world.calls().relayed(type, this, peers, service);
+  @Nullable PeerTransport peers() {
+    return setup.replication().peers(this);
+  }
+
+  /** Kills the node, and keeps it down until {@link #release}. */
+  public void hold() {
+    isHeld = true;
+    if (life != null) {
+      crash(FaultKind.PROCESS_KILL);
+    }
+  }
+
+  /** Starts the node, even if it was held. */
+  public void release() {
+    isHeld = false;
+    start();
+  }
+
+  /** Gives a held node another disk and identity. */
+  public void rebuild(NodeSetup next) {
+    setup = next;
+    files = new InMemoryNodeFiles();
   }
 
   /** Returns the access for clients with API keys. The node must be up. */
@@ -183,58 +210,51 @@ public final class SimulatedNode {
     return current().access();
   }
 
-  /** Starts the node with the contents of its disk, unless it is up. */
+  /** Starts the node with the contents of its disk, unless it is up or held. */
   public void start() {
-    if (life != null) {
+    if (life != null || isHeld) {
       return;
     }
     int incarnation = world.nextIncarnation();
-    EngineOptions options =
-        setup.options().withNewestMachineVersion(setup.newestMachineVersion().getAsInt());
+    EngineOptions options = setup.options().withNewestMachineVersion(newestMachineVersion());
     lastIncarnation = incarnation;
     resumedAtNanos = 0;
-    status = new GroupStatus.Starting();
+
     VirtualProcess process = world.process();
     long epochMillis = process.wallMillis() - TimeUnit.NANOSECONDS.toMillis(world.nowNanos());
     process.jumpWallClock(wallOffsetMillis);
     drift(process);
     FaultyStores stores =
         new FaultyStores(world, this, setup.disk(), incarnation, setup.cluster() != null);
-    List<String> threads = new ArrayList<>();
+    NodeThreads threads = new NodeThreads(process, options, peers() != null);
     EnginePorts ports =
         new EnginePorts(
             process,
-            clockOffset,
+            new FaultyFiles(this, files),
             process,
-            name -> {
-              threads.add(name);
-              return process.serial(name);
-            },
+            threads,
             world.chance(),
             stores,
             () -> Long.MAX_VALUE,
-            consensus(process),
-            new TimedHooks(setup.hooks(), () -> onRunaway(incarnation)),
+            consensus(threads),
+            _ -> new TimedHooks(setup.hooks(), () -> onRunaway(incarnation)),
             new FakeCronParser(),
-            new ConfigView(),
-            current -> onStatus(incarnation, current),
+            (_, current) -> onStatus(incarnation, current),
             Telemetry.NONE);
     state = State.STARTING;
     world.happened(new Event.NodeStarted(id(), incarnation, epochMillis, wallOffsetMillis));
     EnginePorts fitted = setup.fittings().fit(ports, world.chance());
-    PeerTransport peers = setup.replication().peers(this);
-    ClusterSetup position = setup.cluster();
-    Engine engine = new Engine(fitted, options, position, peers);
+    Node broker = new Node(fitted, options, setup.cluster(), peers());
     life =
         new Life(
             incarnation,
             process,
             stores,
             threads,
-            engine,
-            setup.fittings().fit(engine.messaging(), world.chance()),
-            engine.access(new AccessOptions(BOOTSTRAP_KEY, world.chance(), KEYS_MAX)));
-    engine
+            broker,
+            new HashMap<>(),
+            broker.access(new AccessOptions(BOOTSTRAP_KEY, world.chance(), KEYS_MAX)));
+    broker
         .peerService()
         .ifPresent(
             service -> setup.replication().serve(this, world.calls().serving(this, service)));
@@ -242,7 +262,7 @@ public final class SimulatedNode {
       eventsLeft = world.chance().between(1, 60);
     }
     // If the start fails, the status of the group reports it.
-    engine.start().thenRun(() -> onReady(incarnation));
+    broker.start().thenRun(() -> onReady(incarnation));
   }
 
   /**
@@ -314,14 +334,14 @@ public final class SimulatedNode {
   /**
    * Returns the log index up to which the node's store contains the state; 0 if the node is down.
    */
-  public long appliedIndex() {
+  public long appliedIndex(int group) {
     Life current = life;
-    return current == null ? 0 : current.stores().appliedIndex();
+    return current == null ? 0 : current.stores().appliedIndex(group);
   }
 
   /** Returns a copy of the node's store. The node must be up. */
-  public RecordImage image() {
-    return current().stores().image();
+  public RecordImage image(int group) {
+    return current().stores().image(group);
   }
 
   /**
@@ -330,19 +350,19 @@ public final class SimulatedNode {
    *
    * @param restored where to create a checkpoint of the result
    */
-  public AppliedPosition restore(Path checkpoint, Path restored) {
-    world.happened(new Event.Restored());
+  public AppliedPosition restore(int group, Path checkpoint, Path restored) {
     FaultyStores stores =
         new FaultyStores(world, this, setup.disk(), lastIncarnation, /* isReplicated= */ false);
-    stores.restore(GroupId.DEFAULT.number(), checkpoint);
-    try (StateStore store = stores.open(GroupId.DEFAULT.number())) {
+    stores.restore(group, checkpoint);
+    try (StateStore store = stores.open(group)) {
       QueueStateMachine machine = QueueStateMachine.recover(store, Long.MAX_VALUE);
       LogEntry first =
           RestoredState.firstEntry(store, machine, machine.queries().settings().orElseThrow());
       world
+          .of(group)
           .logWatch()
           .committed(first.index(), first.term(), LogEntryCodec.encode(first.proposal()));
-      RestoredState.apply(first, machine, store, clockOffset);
+      RestoredState.apply(first, machine, store, files.clockOffset(group));
       return store.checkpoint(restored);
     }
   }
@@ -354,18 +374,46 @@ public final class SimulatedNode {
     setup.replication().crash(id());
   }
 
-  private ConsensusGroupFactory consensus(VirtualProcess process) {
+  /**
+   * Precedes each step of creating or deleting a replica.
+   *
+   * @throws StoreException if the power fails, or has already failed during this task
+   */
+  void mayLosePower() {
+    Faults faults = world.faults();
+    if (life != null
+        && !dying
+        && faults.rates().powerLossInWriteOneIn() > 0
+        && faults.strikesOneIn(POWER_LOSS_ONE_IN_STEPS)) {
+      faults.count(FaultKind.POWER_LOSS_IN_REPLICA_CHANGE);
+      losePower(_ -> 0);
+    }
+    if (dying) {
+      throw new StoreException("Simulated power failure");
+    }
+  }
+
+  private ConsensusGroupFactory consensus(NodeThreads threads) {
     ConsensusGroupFactory library =
         setup
             .replication()
             .node(
                 id(),
-                _ ->
+                group ->
                     // One less than the limit, so that the simulated library never blocks.
-                    process.waiting("group-loop") + 1
-                        < setup.options().group().unappliedEntriesMax());
-    return (group, applied, members) ->
-        new WatchedGroup(library.open(group, applied, members), world.logWatch());
+                    threads.waitingIn(group) + 1 < setup.options().group().unappliedEntriesMax());
+    return new ConsensusGroupFactory() {
+      @Override
+      public ConsensusGroup open(int group, AppliedPosition applied, List<GroupMember> members) {
+        return new WatchedGroup(library.open(group, applied, members), world.of(group).logWatch());
+      }
+
+      @Override
+      public void delete(int group) {
+        mayLosePower();
+        library.delete(group);
+      }
+    };
   }
 
   private void crash(FaultKind kind) {
@@ -404,12 +452,12 @@ public final class SimulatedNode {
     state = State.STOPPING;
     world.listen(
         stopping
-            .engine()
+            .broker()
             .transferLeadership()
             .thenCompose(
                 _ ->
                     isAlive(stopping.incarnation())
-                        ? stopping.engine().stop()
+                        ? stopping.broker().stop()
                         : new CompletableFuture<>()),
         _ -> {
           if (isAlive(stopping.incarnation())) {
@@ -446,9 +494,7 @@ public final class SimulatedNode {
   }
 
   private void onStatus(int incarnation, GroupStatus current) {
-    if (isAlive(incarnation)) {
-      status = current;
-    }
+
     if (current instanceof GroupStatus.Failed(UnsupportedMachineVersionException tooEarly)) {
       world.thrown(tooEarly);
     }
@@ -477,12 +523,14 @@ public final class SimulatedNode {
     FaultRates rates = faults.rates();
     if (faults.strikesOneIn(rates.slowThreadOneInEvents())) {
       faults.count(FaultKind.SLOW_THREAD);
-      pause(current, world.chance().any(current.threads()), rates.slowThreadMicrosMax());
+      pause(
+          current,
+          world.chance().any(current.threads().matching(_ -> true)),
+          rates.slowThreadMicrosMax());
     }
     if (faults.strikesOneIn(rates.slowSyncOneInEvents())) {
       faults.count(FaultKind.SLOW_SYNC);
-      List<String> syncs =
-          current.threads().stream().filter(name -> name.endsWith("-sync")).toList();
+      List<String> syncs = current.threads().matching(name -> name.endsWith("-sync"));
       pause(current, world.chance().any(syncs), rates.slowSyncMicrosMax());
     }
     if (faults.strikesOneIn(rates.clockJumpOneInEvents())) {
@@ -503,8 +551,7 @@ public final class SimulatedNode {
   private void onRunaway(int incarnation) {
     Life current = life;
     if (current != null && isAlive(incarnation)) {
-      List<String> hooks =
-          current.threads().stream().filter(name -> name.startsWith("hooks-")).toList();
+      List<String> hooks = current.threads().matching(name -> name.startsWith("hooks-"));
       String thread = world.chance().any(hooks);
       current.process().pause(thread);
       world.afterMicros(RUNAWAY_MICROS, () -> current.process().resume(thread));

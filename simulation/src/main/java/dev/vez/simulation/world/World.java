@@ -1,14 +1,20 @@
 package dev.vez.simulation.world;
 
+import dev.vez.domain.id.GroupId;
 import dev.vez.ports.api.SharedCalls;
 import dev.vez.ports.runtime.VirtualProcess;
 import dev.vez.ports.runtime.VirtualScheduler;
 import dev.vez.simulation.audit.Event;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
-/** State that all parts of a run share: time, randomness, faults and the history. */
+/**
+ * State that all parts of a run share: time, randomness, faults and the history. Each Raft group
+ * has {@linkplain #of a view} with its own log.
+ */
 public final class World {
 
   private final SeededRandom chance;
@@ -17,7 +23,11 @@ public final class World {
   private final Faults faults;
   private final History history;
   private final LogWatch logWatch = new LogWatch();
-  private final SharedCalls<SimulatedNode> calls = new SharedCalls<>(SimulatedNode::router);
+  private final SharedCalls<SimulatedNode> calls;
+  private final GroupLedger groups;
+  private final Map<Integer, World> views;
+  private final World root;
+  private final int group;
   private long lastNumber;
   private int lastIncarnation;
 
@@ -32,6 +42,41 @@ public final class World {
     this.outside = scheduler.process();
     this.faults = faults;
     this.history = history;
+    calls = new SharedCalls<>(SimulatedNode::router);
+    groups = new GroupLedger(history);
+    views = new HashMap<>();
+    root = this;
+    group = GroupId.DEFAULT.number();
+  }
+
+  private World(World root, int group) {
+    this.root = root;
+    this.group = group;
+    chance = root.chance;
+    scheduler = root.scheduler;
+    outside = root.outside;
+    faults = root.faults;
+    history = root.history;
+    calls = root.calls;
+    groups = root.groups;
+    views = root.views;
+  }
+
+  /** Returns the view whose events and log belong to the Raft group with this number. */
+  public World of(int number) {
+    return number == root.group
+        ? root
+        : views.computeIfAbsent(number, _ -> new World(root, number));
+  }
+
+  /** Returns the number of this view's Raft group. */
+  public int group() {
+    return group;
+  }
+
+  /** Returns what the logs say about groups and members. */
+  public GroupLedger groups() {
+    return groups;
   }
 
   /**
@@ -54,7 +99,7 @@ public final class World {
   }
 
   public void happened(Event event) {
-    history.add(event);
+    history.add(group, event);
   }
 
   /** Returns the virtual time in nanoseconds. */
@@ -89,7 +134,7 @@ public final class World {
 
   /** Returns a number that is unique in this run. */
   public long nextNumber() {
-    return ++lastNumber;
+    return ++root.lastNumber;
   }
 
   /** Returns the number for a new incarnation of a node. It is greater than all earlier ones. */

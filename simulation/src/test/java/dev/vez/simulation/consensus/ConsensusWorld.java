@@ -28,7 +28,7 @@ final class ConsensusWorld {
     network = new RaftNetwork(world, rates, snapshots);
   }
 
-  private static void happened(Event event) {
+  private static void happened(int group, Event event) {
     // The contract test itself checks what happens to an entry of a stale term.
     if (!(event instanceof Event.StaleAppended)) {
       throw new AssertionError("Unexpected event: " + event);

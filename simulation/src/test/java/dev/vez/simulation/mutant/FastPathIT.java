@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.vez.simulation.RunPlan;
 import dev.vez.simulation.RunReport;
+import java.util.Set;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -40,6 +41,6 @@ class FastPathIT {
   }
 
   private static RunReport run(Broker broker, long seed) {
-    return broker.run(RunPlan.of(seed), null);
+    return broker.run(RunPlan.of(seed).using(Set.of()), null);
   }
 }
