@@ -29,7 +29,7 @@ import dev.vez.protos.vez.v1.MessageState;
 import dev.vez.protos.vez.v1.Nack;
 import dev.vez.protos.vez.v1.NewMessage;
 import dev.vez.protos.vez.v1.OverrideRequest;
-import dev.vez.protos.vez.v1.PauseLaneRequest;
+import dev.vez.protos.vez.v1.PauseRequest;
 import dev.vez.protos.vez.v1.PeekMessagesRequest;
 import dev.vez.protos.vez.v1.PeekMessagesResponse;
 import dev.vez.protos.vez.v1.PeekedMessage;
@@ -770,8 +770,8 @@ final class BrokerCommandsTest {
     assertThat(vez("queue", "purge", "orders", "--yes", "--tenant", "acme", "--lane", "a").code())
         .isZero();
 
-    PauseLaneRequest resume =
-        PauseLaneRequest.newBuilder().setQueue("orders").setTenant("acme").setLane("a").build();
+    PauseRequest resume =
+        PauseRequest.newBuilder().setQueue("orders").setTenant("acme").setLane("a").build();
     assertThat(broker.requests)
         .containsExactly(
             resume.toBuilder().setDurationMs(600_000).build(),

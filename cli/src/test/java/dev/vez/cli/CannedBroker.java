@@ -35,8 +35,8 @@ import dev.vez.protos.vez.v1.LookupResponse;
 import dev.vez.protos.vez.v1.Message;
 import dev.vez.protos.vez.v1.NewMessage;
 import dev.vez.protos.vez.v1.OverrideRequest;
-import dev.vez.protos.vez.v1.PauseLaneRequest;
-import dev.vez.protos.vez.v1.PauseLaneResponse;
+import dev.vez.protos.vez.v1.PauseRequest;
+import dev.vez.protos.vez.v1.PauseResponse;
 import dev.vez.protos.vez.v1.PeekMessagesRequest;
 import dev.vez.protos.vez.v1.PeekMessagesResponse;
 import dev.vez.protos.vez.v1.PreviewScriptRequest;
@@ -305,8 +305,8 @@ final class CannedBroker implements AutoCloseable {
     }
 
     @Override
-    public void pauseLane(PauseLaneRequest request, StreamObserver<PauseLaneResponse> to) {
-      answer(request, PauseLaneResponse.getDefaultInstance(), to);
+    public void pause(PauseRequest request, StreamObserver<PauseResponse> to) {
+      answer(request, PauseResponse.getDefaultInstance(), to);
     }
 
     @Override

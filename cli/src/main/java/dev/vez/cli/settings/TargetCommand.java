@@ -8,7 +8,7 @@ import dev.vez.cli.support.TerminalText;
 import dev.vez.domain.config.Setting;
 import dev.vez.domain.config.Target.Kind;
 import dev.vez.protos.vez.v1.OverrideRequest;
-import dev.vez.protos.vez.v1.PauseLaneRequest;
+import dev.vez.protos.vez.v1.PauseRequest;
 import dev.vez.protos.vez.v1.SettingsView;
 import dev.vez.protos.vez.v1.Target;
 import dev.vez.protos.vez.v1.VezAdminGrpc;
@@ -102,8 +102,8 @@ public abstract class TargetCommand extends BrokerCommand {
 
   /** Pauses a lane of the tenant, or resumes it if the duration is zero. */
   final void pauseLane(BrokerSession session, String lane, Duration duration) {
-    PauseLaneRequest request =
-        PauseLaneRequest.newBuilder()
+    PauseRequest request =
+        PauseRequest.newBuilder()
             .setQueue(parameter(0))
             .setTenant(parameter(1))
             .setLane(lane)
@@ -111,7 +111,7 @@ public abstract class TargetCommand extends BrokerCommand {
             .build();
     String what = "lane \"%s\" of %s".formatted(TerminalText.of(lane), targetText());
     print(
-        session.call(VezAdminGrpc.getPauseLaneMethod(), request),
+        session.call(VezAdminGrpc.getPauseMethod(), request),
         duration.isZero()
             ? "Resumed " + what
             : "Paused " + what + " for " + DurationConverter.text(duration));

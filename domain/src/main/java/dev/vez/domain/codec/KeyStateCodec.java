@@ -20,9 +20,9 @@ final class KeyStateCodec {
       case KeyState.Schedule schedule -> ScheduleCodec.write(schedule, out.number(1, SCHEDULE));
       case KeyState.Progress(var bytes) -> out.number(1, PROGRESS).bytes(2, bytes);
       case KeyState.Outcome outcome -> out.number(1, OUTCOME).number(2, numberOf(outcome));
-      case KeyState.Batch(var counts, var isClosed, var isCancelled) -> {
+      case KeyState.Batch(var counts, var isClosed, var isCancelled, var progressMicros) -> {
         MessageCodec.writeCounts(2, counts, out.number(1, BATCH));
-        out.flag(3, isClosed).flag(4, isCancelled);
+        out.flag(3, isClosed).flag(4, isCancelled).number(5, progressMicros);
       }
     }
   }
@@ -34,7 +34,8 @@ final class KeyStateCodec {
           new KeyState.Batch(
               Objects.requireNonNullElse(MessageCodec.readCounts(2, in), BatchCounts.ZERO),
               in.flag(3),
-              in.flag(4));
+              in.flag(4),
+              in.number(5));
       case SCHEDULE -> ScheduleCodec.read(in);
       case PROGRESS -> new KeyState.Progress(Objects.requireNonNullElse(in.bytes(2), Bytes.EMPTY));
       case OUTCOME -> in.constant(2, KeyState.Outcome.values(), KeyStateCodec::numberOf);

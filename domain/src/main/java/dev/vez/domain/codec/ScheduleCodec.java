@@ -29,7 +29,8 @@ final class ScheduleCodec {
     out.number(3, schedule.ttlMillis(), -1).number(4, schedule.dueMicros());
     Schedule.Runs runs = schedule.runs();
     out.number(5, schedule.plannedMillis()).position(6, runs.last().index(), runs.last().ordinal());
-    out.number(8, runs.lastMillis()).number(9, runs.skipped());
+    out.number(8, runs.lastMillis()).number(9, runs.skipped()).number(10, runs.skippedInRow());
+    out.flag(11, schedule.isPaused()).number(12, schedule.requestedMicros());
   }
 
   static Schedule read(FieldReader in) {
@@ -38,6 +39,9 @@ final class ScheduleCodec {
         in.number(3, -1),
         in.number(4),
         in.number(5),
-        new Schedule.Runs(in.position(6, MessagePosition::new), in.number(8), in.number(9)));
+        new Schedule.Runs(
+            in.position(6, MessagePosition::new), in.number(8), in.number(9), in.number(10)),
+        in.flag(11),
+        in.number(12));
   }
 }

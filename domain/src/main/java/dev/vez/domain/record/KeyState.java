@@ -18,11 +18,14 @@ public sealed interface KeyState {
    * @param isClosed whether only the acks of members can add members
    * @param isCancelled whether its members are dropped at their turn, and its follow-up never runs.
    *     Implies {@code isClosed}
+   * @param progressMicros log time at which a member last joined or ended, or the batch was closed;
+   *     0 before that
    */
-  record Batch(BatchCounts counts, boolean isClosed, boolean isCancelled) implements KeyState {
+  record Batch(BatchCounts counts, boolean isClosed, boolean isCancelled, long progressMicros)
+      implements KeyState {
     /** Returns the batch of a waiting follow-up. A new follow-up has no state yet. */
     public static Batch of(KeyState state) {
-      return state instanceof Batch batch ? batch : new Batch(BatchCounts.ZERO, false, false);
+      return state instanceof Batch batch ? batch : new Batch(BatchCounts.ZERO, false, false, 0);
     }
 
     /** Returns the counts as clients see them. */
@@ -54,8 +57,18 @@ public sealed interface KeyState {
    * @param dueMicros log time of the next run
    * @param plannedMillis wall clock of the next run, in epoch milliseconds. For an interval, it is
    *     only for display
+   * @param isPaused whether planned runs are omitted. Their times still advance
+   * @param requestedMicros log time at which an extra run was requested that has not started yet; 0
+   *     for none
    */
-  record Schedule(Recurrence rule, long ttlMillis, long dueMicros, long plannedMillis, Runs runs)
+  record Schedule(
+      Recurrence rule,
+      long ttlMillis,
+      long dueMicros,
+      long plannedMillis,
+      Runs runs,
+      boolean isPaused,
+      long requestedMicros)
       implements KeyState {
 
     /**
@@ -65,22 +78,44 @@ public sealed interface KeyState {
      *     one
      * @param lastMillis its planned time in epoch milliseconds; 0 before the first one
      * @param skipped number of runs that were skipped, because the previous run had not ended
+     * @param skippedInRow how many of those were skipped since the last run started
      */
-    public record Runs(MessagePosition last, long lastMillis, long skipped) {
-      public static final Runs NONE = new Runs(MessagePosition.NONE, 0, 0);
+    public record Runs(MessagePosition last, long lastMillis, long skipped, long skippedInRow) {
+      public static final Runs NONE = new Runs(MessagePosition.NONE, 0, 0, 0);
 
       /** Counts a skipped run. The last run stays, because it has not ended. */
       public Runs afterSkip() {
-        return new Runs(last, lastMillis, skipped + 1);
+        return new Runs(last, lastMillis, skipped + 1, skippedInRow + 1);
       }
     }
 
+    /** Returns the unique key of a schedule's unfinished run. No producer can choose such a key. */
+    public static String runKeyOf(String scheduleKey) {
+      return "@" + scheduleKey;
+    }
+
+    /** Returns the log time from which the leader is asked for the next run, planned or extra. */
+    public long askMicros() {
+      return requestedMicros == 0 ? dueMicros : requestedMicros;
+    }
+
+    public Schedule withPaused(boolean newPaused) {
+      return new Schedule(
+          rule, ttlMillis, dueMicros, plannedMillis, runs, newPaused, requestedMicros);
+    }
+
+    public Schedule requestedAt(long micros) {
+      return new Schedule(rule, ttlMillis, dueMicros, plannedMillis, runs, isPaused, micros);
+    }
+
     public Schedule dueAt(long newDueMicros, long newPlannedMillis) {
-      return new Schedule(rule, ttlMillis, newDueMicros, newPlannedMillis, runs);
+      return new Schedule(
+          rule, ttlMillis, newDueMicros, newPlannedMillis, runs, isPaused, requestedMicros);
     }
 
     public Schedule with(Runs newRuns) {
-      return new Schedule(rule, ttlMillis, dueMicros, plannedMillis, newRuns);
+      return new Schedule(
+          rule, ttlMillis, dueMicros, plannedMillis, newRuns, isPaused, requestedMicros);
     }
   }
 }

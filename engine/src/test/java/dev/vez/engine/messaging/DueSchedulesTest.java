@@ -60,6 +60,9 @@ class DueSchedulesTest {
         new MessageMetadata(new MessageId(1, 1), MessagePosition.NONE, 1, List.of(), 0, 0, 0, 0)
             .with(new MessageTraits(name, 0, 0), 0);
     return new ScheduleDue(
-        queue, tenant, message, new Schedule(Recurrence.every(1_000), 0, 0, 0, Schedule.Runs.NONE));
+        queue,
+        tenant,
+        message,
+        new Schedule(Recurrence.every(1_000), 0, 0, 0, Schedule.Runs.NONE, false, 0));
   }
 }

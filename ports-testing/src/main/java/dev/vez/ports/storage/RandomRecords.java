@@ -454,7 +454,7 @@ public final class RandomRecords {
   private KeyState nameState() {
     return switch (random.nextInt(5)) {
       case 0 -> KeyState.NONE;
-      case 1 -> new KeyState.Batch(counts(), random.nextBoolean(), random.nextBoolean());
+      case 1 -> new KeyState.Batch(counts(), random.nextBoolean(), random.nextBoolean(), natural());
       case 2 -> new KeyState.Progress(Bytes.wrap(new byte[random.nextInt(3)]));
       case 3 -> oneOf(List.of(KeyState.Outcome.values()));
       default ->
@@ -463,7 +463,9 @@ public final class RandomRecords {
               natural() - 1,
               natural(),
               natural(),
-              new KeyState.Schedule.Runs(anyPlace(), natural(), natural()));
+              new KeyState.Schedule.Runs(anyPlace(), natural(), natural(), natural()),
+              random.nextBoolean(),
+              natural());
     };
   }
 }

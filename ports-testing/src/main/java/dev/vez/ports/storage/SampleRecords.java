@@ -130,7 +130,7 @@ public final class SampleRecords {
             "tenant-9",
             Place.of(137, RowKind.FOLLOW_UP),
             new MessagePosition(138, 139),
-            new KeyState.Batch(new BatchCounts(201, 202, 203, 204, true), true, true)),
+            new KeyState.Batch(new BatchCounts(201, 202, 203, 204, true), true, true, 205)),
         new LaneRecord(
             queue,
             "tenant-10",
@@ -217,7 +217,9 @@ public final class SampleRecords {
                     302,
                     303,
                     304,
-                    new KeyState.Schedule.Runs(new MessagePosition(305, 306), 307, 308)))));
+                    new KeyState.Schedule.Runs(new MessagePosition(305, 306), 307, 308, 309),
+                    true,
+                    310))));
     return records;
   }
 

@@ -23,7 +23,7 @@ import dev.vez.client.VezClient;
 import dev.vez.protos.vez.v1.ExplainRequest;
 import dev.vez.protos.vez.v1.LaneStatus;
 import dev.vez.protos.vez.v1.ListLanesRequest;
-import dev.vez.protos.vez.v1.PauseLaneRequest;
+import dev.vez.protos.vez.v1.PauseRequest;
 import dev.vez.protos.vez.v1.PurgeMessagesRequest;
 import dev.vez.protos.vez.v1.TenantStatus;
 import dev.vez.protos.vez.v1.VezAdminGrpc;
@@ -153,8 +153,8 @@ final class SalvageIT {
           for (String lane : List.of("paused", "empty")) {
             join(
                 client.call(
-                    VezAdminGrpc.getPauseLaneMethod(),
-                    PauseLaneRequest.newBuilder()
+                    VezAdminGrpc.getPauseMethod(),
+                    PauseRequest.newBuilder()
                         .setQueue("lanes")
                         .setTenant("acme")
                         .setLane(lane)

@@ -57,7 +57,7 @@ import dev.vez.protos.vez.v1.LookupRequest;
 import dev.vez.protos.vez.v1.MessageRequest;
 import dev.vez.protos.vez.v1.NewMessage;
 import dev.vez.protos.vez.v1.OverrideRequest;
-import dev.vez.protos.vez.v1.PauseLaneRequest;
+import dev.vez.protos.vez.v1.PauseRequest;
 import dev.vez.protos.vez.v1.PeekMessagesRequest;
 import dev.vez.protos.vez.v1.Permission;
 import dev.vez.protos.vez.v1.PreviewScriptRequest;
@@ -426,9 +426,9 @@ final class MethodPermissionsIT {
             Needs.VIEW,
             ListLanesRequest.newBuilder().setQueue("orders.fila").setTenant("acme").build()),
         row(
-            VezAdminGrpc.getPauseLaneMethod(),
+            VezAdminGrpc.getPauseMethod(),
             Needs.ADMIN_OF_QUEUE,
-            PauseLaneRequest.newBuilder()
+            PauseRequest.newBuilder()
                 .setQueue("orders.fila")
                 .setTenant("acme")
                 .setLane("import")

@@ -96,7 +96,7 @@ final class MethodPermissions {
           entry(VezAdminGrpc.getDeleteMessageMethod(), Requirement.ANY_ADMIN),
           entry(VezAdminGrpc.getPurgeMessagesMethod(), Requirement.ANY_ADMIN),
           entry(VezAdminGrpc.getListLanesMethod(), Requirement.ANY_VIEWER),
-          entry(VezAdminGrpc.getPauseLaneMethod(), Requirement.ANY_ADMIN),
+          entry(VezAdminGrpc.getPauseMethod(), Requirement.ANY_ADMIN),
           entry(VezAdminGrpc.getStartRekeyMethod(), Requirement.ANY_ADMIN),
           entry(VezAdminGrpc.getGetRekeyProgressMethod(), Requirement.ANY_ADMIN),
           entry(VezAdminGrpc.getPreviewScriptMethod(), Requirement.ANY_ADMIN),

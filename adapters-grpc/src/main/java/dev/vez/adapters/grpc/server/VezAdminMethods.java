@@ -50,8 +50,8 @@ import dev.vez.protos.vez.v1.ListSettingsRequest;
 import dev.vez.protos.vez.v1.MessageRequest;
 import dev.vez.protos.vez.v1.MessageResponse;
 import dev.vez.protos.vez.v1.OverrideRequest;
-import dev.vez.protos.vez.v1.PauseLaneRequest;
-import dev.vez.protos.vez.v1.PauseLaneResponse;
+import dev.vez.protos.vez.v1.PauseRequest;
+import dev.vez.protos.vez.v1.PauseResponse;
 import dev.vez.protos.vez.v1.PeekMessagesRequest;
 import dev.vez.protos.vez.v1.PreviewScriptRequest;
 import dev.vez.protos.vez.v1.PurgeMessagesRequest;
@@ -215,8 +215,8 @@ final class VezAdminMethods {
                         request.getPageToken()),
             ExplainResponses::lanes)
         .unary(
-            VezAdminGrpc.getPauseLaneMethod(),
-            byQueue(PauseLaneRequest::getQueue),
+            VezAdminGrpc.getPauseMethod(),
+            byQueue(PauseRequest::getQueue),
             (request, by) ->
                 by.maintenance()
                     .pauseLane(
@@ -224,7 +224,7 @@ final class VezAdminMethods {
                         request.getTenant(),
                         request.getLane(),
                         WireTypes.count(request.getDurationMs())),
-            _ -> PauseLaneResponse.getDefaultInstance())
+            _ -> PauseResponse.getDefaultInstance())
         .unary(
             VezAdminGrpc.getStartRekeyMethod(),
             byQueue(StartRekeyRequest::getQueue),

@@ -85,7 +85,7 @@ function switchPause(target, status) {
     fields: isPaused ? [] : [DURATION],
     command: ({ time }) => commandFor(target, verb.toLowerCase()) + (isPaused ? '' : ` --for ${time}`),
     run: async ({ time }) => {
-      await call('vez.v1.VezAdmin/PauseLane', { ...target, durationMs: isPaused ? 0 : millis('Duration', time) });
+      await call('vez.v1.VezAdmin/Pause', { ...target, durationMs: isPaused ? 0 : millis('Duration', time) });
       return `The lane ${target.lane} is ${isPaused ? 'resumed' : 'paused'}.`;
     },
   });

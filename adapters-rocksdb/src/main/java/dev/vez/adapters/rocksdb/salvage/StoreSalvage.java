@@ -325,7 +325,8 @@ public final class StoreSalvage {
         ? new KeyState.Batch(
             new BatchCounts(Integer.MAX_VALUE, 0, 0, 0),
             /* isClosed= */ true,
-            /* isCancelled= */ false)
+            /* isCancelled= */ false,
+            /* progressMicros= */ 0)
         : KeyState.NONE;
   }
 

@@ -69,7 +69,7 @@ public final class BatchMembers {
 
   void close(BatchRef ref, boolean isCancelled) {
     BatchCounts counts = Objects.requireNonNull(find(ref)).counts();
-    set(ref, new KeyState.Batch(counts, /* isClosed= */ true, isCancelled));
+    set(ref, new KeyState.Batch(counts, /* isClosed= */ true, isCancelled, group.logTimeMicros()));
   }
 
   /** Counts a new message if it is a member. */
@@ -95,7 +95,11 @@ public final class BatchMembers {
     if (ref != null && batch != null) {
       set(
           ref,
-          new KeyState.Batch(batch.counts().plus(change), batch.isClosed(), batch.isCancelled()));
+          new KeyState.Batch(
+              batch.counts().plus(change),
+              batch.isClosed(),
+              batch.isCancelled(),
+              group.logTimeMicros()));
     }
   }
 

@@ -62,7 +62,9 @@ public final class Schedules {
             publication.ttlMillis(),
             group.logTimeMicros() + publication.firstDelayMillis() * 1_000,
             message.publishedAtMillis() + publication.firstDelayMillis(),
-            Schedule.Runs.NONE);
+            Schedule.Runs.NONE,
+            /* isPaused= */ false,
+            /* requestedMicros= */ 0);
     Schedule earlier = scheduleOf(flow.queue, publication.uniqueKey());
     if (earlier != null) {
       schedule = schedule.with(runsOf(earlier));
@@ -130,7 +132,7 @@ public final class Schedules {
         skipped++;
       } else if (run != null) {
         MessagePosition position = start(flow, row.message(), run);
-        runs = new Schedule.Runs(position, schedule.plannedMillis(), runs.skipped());
+        runs = new Schedule.Runs(position, schedule.plannedMillis(), runs.skipped(), 0);
         started++;
       }
       put(flow, group.entry.nextPosition(), row.message(), next(schedule, answer).with(runs));
