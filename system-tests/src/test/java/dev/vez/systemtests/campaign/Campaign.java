@@ -1,5 +1,8 @@
 package dev.vez.systemtests.campaign;
 
+import dev.vez.protos.vez.v1.AddGroupPatternsRequest;
+import dev.vez.protos.vez.v1.VezAdminGrpc;
+import dev.vez.systemtests.harness.Attempts;
 import dev.vez.systemtests.harness.BrokerProcess;
 import dev.vez.systemtests.harness.BrokerSpec;
 import dev.vez.systemtests.harness.Clients;
@@ -16,6 +19,7 @@ import dev.vez.systemtests.harness.Payloads;
 import dev.vez.systemtests.harness.ProducerSpec;
 import dev.vez.systemtests.harness.ProducerSpec.Sizes;
 import dev.vez.systemtests.harness.Queues;
+import dev.vez.systemtests.harness.RaftGroups;
 import dev.vez.systemtests.harness.Recorder;
 import dev.vez.systemtests.harness.TestCluster;
 import dev.vez.systemtests.harness.Verdict;
@@ -35,6 +39,8 @@ import java.util.SplittableRandom;
  * <p>The Java client runs the {@link JobWorkload}. With {@code fila.v1}, one queue has consumers of
  * all kinds all the time, as in the crash test of a standalone broker. The other has none until the
  * end of the round, so that the order of its messages can be checked.
+ *
+ * <p>With Raft groups, there are four nodes, and each of the two queues is in a named group.
  */
 final class Campaign implements AutoCloseable {
 
@@ -56,12 +62,16 @@ final class Campaign implements AutoCloseable {
   private final List<Fault> left = new ArrayList<>();
   private final Pace pace;
   private final TestCluster cluster;
+  private final RaftGroups groups;
+  private final boolean hasGroups;
   private int round;
 
   /**
    * @param first faults to inject before all others
    */
-  Campaign(Path folder, String consensus, Pace pace, long seed, List<Fault> first) {
+  Campaign(
+      Path folder, String consensus, boolean hasGroups, Pace pace, long seed, List<Fault> first) {
+    this.hasGroups = hasGroups;
     this.left.addAll(first);
     this.folder = folder;
     this.pace = pace;
@@ -73,10 +83,12 @@ final class Campaign implements AutoCloseable {
                 Map.ofEntries(
                     Map.entry("cluster.consensus", '"' + consensus + '"'),
                     Map.entry("cluster.snapshot_log_bytes", "1048576"),
-                    Map.entry("memory.store_bytes", "33554432"),
+                    Map.entry("groups.max", hasGroups ? "3" : "0"),
+                    Map.entry("memory.store_bytes", hasGroups ? "67108864" : "33554432"),
                     Map.entry("memory.message_cache_bytes", "8388608"),
                     Map.entry("memory.request_bytes", "16777216")));
-    this.cluster = new TestCluster(spec);
+    this.cluster = new TestCluster(spec, hasGroups ? 4 : TestCluster.NODES);
+    this.groups = new RaftGroups(cluster);
   }
 
   /** Statistics so far. */
@@ -93,15 +105,36 @@ final class Campaign implements AutoCloseable {
       member.awaitServing(START_LIMIT);
     }
     cluster.awaitWhole(WHOLE_LIMIT);
+    groups.awaitWhole();
   }
 
   /** Runs one round with this number of faults. All faults are used once before any is repeated. */
   void run(Clients clients, int faults) {
     round++;
+    if (hasGroups) {
+      assignQueues();
+    }
     switch (clients) {
       case JAVA -> runJava(faults);
       case FILA -> runFila(faults);
     }
+  }
+
+  private void assignQueues() {
+    if (round == 1) {
+      groups.create("busy", "competing-*");
+      groups.create("ordered", "ordered-*");
+      groups.awaitWhole();
+    }
+    assign("busy", "round-" + round + "-jobs");
+    assign("ordered", "round-" + round + "-lanes");
+  }
+
+  private void assign(String group, String queue) {
+    var _ =
+        groups.call(
+            VezAdminGrpc.getAddGroupPatternsMethod(),
+            AddGroupPatternsRequest.newBuilder().setName(group).addQueues(queue).build());
   }
 
   private void runJava(int faults) {
@@ -124,13 +157,13 @@ final class Campaign implements AutoCloseable {
       strikeOnce(nemesis, choices);
       workload.awaitProgress();
       workload.hold(true);
-      cluster.awaitAgreement(WHOLE_LIMIT);
+      awaitAgreement();
       workload.hold(false);
     }
     workload.drain(anyProcess().address());
     restartAll(recorder);
     workload.drainAgain(anyProcess().address());
-    cluster.awaitAgreement(WHOLE_LIMIT);
+    awaitAgreement();
   }
 
   private void runFila(int faults) {
@@ -184,7 +217,7 @@ final class Campaign implements AutoCloseable {
         strikeOnce(nemesis, choices);
         awaitProgress(recorder, competing, ordered);
         workload.hold();
-        cluster.awaitAgreement(WHOLE_LIMIT);
+        awaitAgreement();
         workload.goOn();
       }
     }
@@ -200,7 +233,7 @@ final class Campaign implements AutoCloseable {
 
   private Fault nextFault(SplittableRandom choices) {
     if (left.isEmpty()) {
-      left.addAll(List.of(Fault.values()));
+      left.addAll(Fault.all(hasGroups));
     }
     return left.remove(choices.nextInt(left.size()));
   }
@@ -227,19 +260,24 @@ final class Campaign implements AutoCloseable {
       Queues.sendOneOfEach(recorder, endpoint, queue, KEYS);
     }
     Drain.emptyOfCluster(recorder, endpoint, queues, DRAIN_LIMIT);
-    cluster.awaitAgreement(WHOLE_LIMIT);
+    awaitAgreement();
     recorder.history().add(Event.Drained::new);
   }
 
   private void restartAll(Recorder recorder) {
-    cluster.awaitAgreement(WHOLE_LIMIT);
+    awaitAgreement();
     recorder.fault("kill -9 of all nodes after the drain");
     cluster.members().forEach(ClusterMember::kill);
     begin();
   }
 
+  private void awaitAgreement() {
+    cluster.awaitAgreement(WHOLE_LIMIT);
+    groups.awaitAgreement();
+  }
+
   private BrokerProcess anyProcess() {
-    return cluster.member(random.nextInt(TestCluster.NODES) + 1).process();
+    return cluster.member(random.nextInt(cluster.members().size()) + 1).process();
   }
 
   @Override

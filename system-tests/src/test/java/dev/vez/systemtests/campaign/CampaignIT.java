@@ -21,8 +21,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /**
- * Faults in three nodes and their network never lose accepted messages, bring back settled ones or
- * make live leases overlap, and the cluster recovers.
+ * Faults in nodes and their network never lose accepted messages, bring back settled ones or make
+ * live leases overlap, and the cluster recovers.
  *
  * <p>{@code -Dvez.campaign.seed=N} repeats the choices of a run, but not the timing. {@code
  * -Dvez.campaign.minutes=N} sets the duration of the long test per consensus library. The library
@@ -34,8 +34,6 @@ class CampaignIT {
 
   private static final Duration LONG =
       Duration.ofMinutes(Integer.getInteger("vez.campaign.minutes", 30));
-
-  private static final List<Fault> ALL_FAULTS = List.of(Fault.values());
 
   private static final long SEED =
       Long.getLong("vez.campaign.seed", ThreadLocalRandom.current().nextLong());
@@ -64,12 +62,28 @@ class CampaignIT {
   void shouldKeepItsPromisesWhateverHappens() {
     Variant variant = Rotation.choose(ROTATION);
     Random random = new Random(SEED);
-    List<Fault> all = new ArrayList<>(ALL_FAULTS);
+    List<Fault> all = new ArrayList<>(Fault.all(false));
     Collections.shuffle(all, random);
     List<Fault> faults = all.subList(0, FAULTS);
+    runBriefly(variant, /* hasGroups= */ false, faults);
+  }
+
+  /**
+   * Kills all nodes while groups change. Has three variants, so that every fourth build reaches all
+   * of them.
+   */
+  @Test
+  @Tag("long")
+  @Tag("rotation-2")
+  void shouldKeepItsPromisesWhileGroupsChange() {
+    runBriefly(Rotation.choose(ROTATION.subList(0, 3)), /* hasGroups= */ true, Fault.OF_GROUPS);
+  }
+
+  private static void runBriefly(Variant variant, boolean hasGroups, List<Fault> faults) {
     campaign(
-        "campaign-" + variant.consensus(),
+        (hasGroups ? "campaign-groups-" : "campaign-") + variant.consensus(),
         variant.consensus(),
+        hasGroups,
         Pace.QUICK,
         faults,
         campaign -> {
@@ -81,30 +95,49 @@ class CampaignIT {
   }
 
   @ParameterizedTest
-  @CsvSource({"ratis,JAVA", "jraft,JAVA", "ratis,FILA", "jraft,FILA"})
+  @CsvSource({
+    "ratis,JAVA,false",
+    "jraft,JAVA,false",
+    "ratis,FILA,false",
+    "jraft,FILA,false",
+    "ratis,JAVA,true",
+    "jraft,JAVA,true",
+    "ratis,FILA,true",
+    "jraft,FILA,true"
+  })
   @Tag("soak")
-  void shouldKeepItsPromisesForLong(String consensus, Clients clients) {
-    int thirds = clients == Clients.JAVA ? 2 : 1;
-    long end = System.nanoTime() + LONG.toNanos() / 3 * thirds;
+  void shouldKeepItsPromisesForLong(String consensus, Clients clients, boolean hasGroups) {
+    List<Fault> all = Fault.all(hasGroups);
+    int sixths = clients == Clients.JAVA ? 2 : 1;
+    long end = System.nanoTime() + LONG.toNanos() / 6 * sixths;
     campaign(
-        "campaign-long-" + consensus + "-" + clients.name().toLowerCase(Locale.ROOT),
+        "campaign-long-"
+            + consensus
+            + "-"
+            + clients.name().toLowerCase(Locale.ROOT)
+            + (hasGroups ? "-groups" : ""),
         consensus,
+        hasGroups,
         Pace.FULL,
-        ALL_FAULTS,
+        all,
         campaign -> {
           do {
-            campaign.run(clients, ALL_FAULTS.size() / 2);
+            campaign.run(clients, all.size() / 2);
             System.out.println(campaign.figures());
-          } while (System.nanoTime() - end < 0
-              || !campaign.figures().faults().containsAll(ALL_FAULTS));
+          } while (System.nanoTime() - end < 0 || !campaign.figures().faults().containsAll(all));
         });
   }
 
   private static void campaign(
-      String name, String consensus, Pace pace, List<Fault> faults, Consumer<Campaign> rounds) {
+      String name,
+      String consensus,
+      boolean hasGroups,
+      Pace pace,
+      List<Fault> faults,
+      Consumer<Campaign> rounds) {
     System.out.println(name + ": -Dvez.campaign.seed=" + SEED);
     try (WorkFolder folder = WorkFolder.named(name);
-        Campaign campaign = new Campaign(folder.path(), consensus, pace, SEED, faults)) {
+        Campaign campaign = new Campaign(folder.path(), consensus, hasGroups, pace, SEED, faults)) {
       campaign.begin();
       rounds.accept(campaign);
       CampaignFigures figures = campaign.figures();

@@ -1,5 +1,8 @@
 package dev.vez.systemtests.campaign;
 
+import java.util.List;
+import java.util.stream.Stream;
+
 /** Faults that {@link Nemesis} injects. */
 enum Fault {
   /** Kills a leader with {@code kill -9} and restarts it. */
@@ -36,5 +39,17 @@ enum Fault {
   /** Removes a running node and lets it join again. */
   REMOVE_AND_JOIN,
   /** Transfers leaderships to random nodes. */
-  TRANSFER
+  TRANSFER,
+  /** Kills all nodes at once while a Raft group moves to another node. */
+  KILL_ALL_DURING_MOVE,
+  /** Kills all nodes at once while a Raft group is created, and again while it is deleted. */
+  KILL_ALL_DURING_CREATION;
+
+  /** The faults that need named Raft groups. */
+  static final List<Fault> OF_GROUPS = List.of(KILL_ALL_DURING_MOVE, KILL_ALL_DURING_CREATION);
+
+  /** Returns the faults for a cluster with or without named groups. */
+  static List<Fault> all(boolean hasGroups) {
+    return Stream.of(values()).filter(each -> hasGroups || !OF_GROUPS.contains(each)).toList();
+  }
 }

@@ -3,9 +3,17 @@ package dev.vez.systemtests.campaign;
 import dev.vez.client.VezException;
 import dev.vez.ports.consensus.SnapshotSchedule;
 import dev.vez.protos.vez.v1.ClusterAdminGrpc;
+import dev.vez.protos.vez.v1.ClusterGroup;
+import dev.vez.protos.vez.v1.CreateGroupRequest;
+import dev.vez.protos.vez.v1.DeleteGroupRequest;
+import dev.vez.protos.vez.v1.GetStatusResponse;
+import dev.vez.protos.vez.v1.GroupInfo;
 import dev.vez.protos.vez.v1.GroupReplica;
 import dev.vez.protos.vez.v1.RemoveNodeRequest;
 import dev.vez.protos.vez.v1.TransferLeadershipRequest;
+import dev.vez.protos.vez.v1.VezAdminGrpc;
+import dev.vez.systemtests.harness.Answer;
+import dev.vez.systemtests.harness.Attempts;
 import dev.vez.systemtests.harness.BrokerProcess;
 import dev.vez.systemtests.harness.ClusterMember;
 import dev.vez.systemtests.harness.Directory;
@@ -13,15 +21,19 @@ import dev.vez.systemtests.harness.Elapse;
 import dev.vez.systemtests.harness.Event;
 import dev.vez.systemtests.harness.FaultyNetwork;
 import dev.vez.systemtests.harness.FaultyNetwork.Cut;
+import dev.vez.systemtests.harness.RaftGroups;
 import dev.vez.systemtests.harness.Recorder;
 import dev.vez.systemtests.harness.TestClient;
 import dev.vez.systemtests.harness.TestCluster;
+import io.grpc.MethodDescriptor;
+import java.nio.file.Files;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletionException;
+import java.util.stream.Stream;
 
 /** Injects faults of machines and networks into a cluster, and repairs them. Not thread-safe. */
 final class Nemesis {
@@ -35,6 +47,7 @@ final class Nemesis {
       Set.of("NOT_LEADER", "NODE_BEHIND", "OUTCOME_UNKNOWN");
 
   private final TestCluster cluster;
+  private final RaftGroups groups;
   private final Pace pace;
   private final Directory directory;
   private final Recorder recorder;
@@ -47,6 +60,7 @@ final class Nemesis {
       Recorder recorder,
       SplittableRandom random) {
     this.cluster = cluster;
+    this.groups = new RaftGroups(cluster);
     this.pace = pace;
     this.directory = directory;
     this.recorder = recorder;
@@ -72,8 +86,11 @@ final class Nemesis {
       case ROLLING_RESTART -> rollingRestart();
       case REMOVE_AND_JOIN -> removeAndJoin();
       case TRANSFER -> transfer();
+      case KILL_ALL_DURING_MOVE -> killAllDuringMove();
+      case KILL_ALL_DURING_CREATION -> killAllDuringCreation();
     }
     cluster.awaitWhole(WHOLE_LIMIT);
+    groups.awaitWhole();
     recorder.fault("the cluster is whole");
   }
 
@@ -125,6 +142,62 @@ final class Nemesis {
       start(member);
     }
     cluster.members().forEach(this::awaitServing);
+  }
+
+  /**
+   * Replaces one node of each group, at different times, so that the moves are in different phases.
+   */
+  private void killAllDuringMove() {
+    for (GroupInfo group : groups.list()) {
+      List<Long> nodes = new ArrayList<>(group.getNodesList());
+      long spare =
+          shuffled().stream()
+              .mapToLong(ClusterMember::node)
+              .filter(node -> !nodes.contains(node))
+              .findFirst()
+              .orElseThrow();
+      nodes.set(random.nextInt(nodes.size()), spare);
+      recorder.fault("group " + group.getName() + " moves to " + nodes);
+      groups.move(group.getName(), nodes);
+      elapse(0, 1_200);
+    }
+    killAll();
+  }
+
+  private void killAllDuringCreation() {
+    String name = "transient";
+    var creation = CreateGroupRequest.newBuilder().setName(name).addQueues(name).build();
+    killAllDuring(VezAdminGrpc.getCreateGroupMethod(), creation);
+    var _ = groups.call(VezAdminGrpc.getCreateGroupMethod(), creation);
+    groups.awaitWhole();
+    String store = "groups/group-" + groups.get(name).getNumber();
+
+    var deletion = DeleteGroupRequest.newBuilder().setName(name).build();
+    killAllDuring(VezAdminGrpc.getDeleteGroupMethod(), deletion);
+    try {
+      var _ = groups.call(VezAdminGrpc.getDeleteGroupMethod(), deletion);
+    } catch (CompletionException failure) {
+      if (Answer.of(failure) != Answer.NOT_FOUND) {
+        throw failure;
+      }
+    }
+    Attempts.until(
+        "all nodes to delete " + store,
+        WHOLE_LIMIT,
+        () ->
+            cluster.members().stream()
+                .noneMatch(each -> Files.exists(each.dataFolder().resolve(store))));
+  }
+
+  private <Q> void killAllDuring(MethodDescriptor<Q, ?> method, Q request) {
+    try (TestClient client = TestClient.of(any().process().address())) {
+      client.connect().toCompletableFuture().join();
+      recorder.fault(method.getBareMethodName() + " begins");
+      var _ = client.call(method, request);
+      elapse(0, 400);
+      killAll();
+    }
+    cluster.awaitWhole(WHOLE_LIMIT);
   }
 
   /** A random duration; short ones are as likely as long ones. */
@@ -266,7 +339,9 @@ final class Nemesis {
 
   /** Stops a node until the others have truncated their logs beyond its last entry. */
   private void lag() {
-    ClusterMember member = random.nextBoolean() ? leader() : follower();
+    List<Long> voters = busyGroup().findFirst().orElseThrow().getVotersList();
+    ClusterMember member =
+        cluster.member(Math.toIntExact(voters.get(random.nextInt(voters.size()))));
     long missed = pace.missedEntries();
     do {
       kill(member);
@@ -283,19 +358,28 @@ final class Nemesis {
     } while (!member.process().output().contains("Installed a snapshot from the leader"));
   }
 
+  /**
+   * Returns reports on the Raft group with most of the load: the first named one, or else {@code
+   * default}.
+   */
+  private Stream<ClusterGroup> busyGroup() {
+    List<GroupInfo> named = groups.list();
+    return named.isEmpty()
+        ? cluster.members().stream()
+            .flatMap(member -> cluster.statusAt(member).stream())
+            .map(GetStatusResponse::getGroup)
+        : Stream.of(named.getFirst().getRaft());
+  }
+
   /** Highest committed index that a node reports. */
   private long committed() {
-    return cluster.members().stream()
-        .flatMap(member -> cluster.statusAt(member).stream())
-        .mapToLong(status -> status.getGroup().getCommittedIndex())
-        .max()
-        .orElse(0);
+    return busyGroup().mapToLong(ClusterGroup::getCommittedIndex).max().orElse(0);
   }
 
   /** Highest index that a node has applied. */
   private long applied(ClusterMember member) {
-    return cluster.statusAt(member).stream()
-        .flatMap(status -> status.getGroup().getReplicasList().stream())
+    return busyGroup()
+        .flatMap(group -> group.getReplicasList().stream())
         .filter(replica -> replica.getNodeId() == member.node())
         .mapToLong(GroupReplica::getAppliedIndex)
         .max()
@@ -309,6 +393,7 @@ final class Nemesis {
       start(member);
       awaitServing(member);
       cluster.awaitWhole(WHOLE_LIMIT);
+      groups.awaitWhole();
     }
   }
 
@@ -328,8 +413,15 @@ final class Nemesis {
     if (leader == 0) {
       return false;
     }
-    List<ClusterMember> others = cluster.others(leader);
-    int node = others.get(random.nextInt(others.size())).node();
+    List<Long> others =
+        cluster.statusAt(cluster.member(leader)).stream()
+            .flatMap(status -> status.getGroup().getVotersList().stream())
+            .filter(voter -> voter != leader)
+            .toList();
+    if (others.isEmpty()) {
+      return false;
+    }
+    long node = others.get(random.nextInt(others.size()));
     recorder.fault("the leadership goes to node " + node);
     try (TestClient client = TestClient.of(any().process().address())) {
       client
@@ -364,12 +456,17 @@ final class Nemesis {
   }
 
   private ClusterMember any() {
-    return cluster.member(random.nextInt(TestCluster.NODES) + 1);
+    return cluster.member(random.nextInt(cluster.members().size()) + 1);
   }
 
-  /** Returns the leader, or any node if no leader is known. */
+  /** Returns the leader of a random group, or any node if no leader is known. */
   private ClusterMember leader() {
-    int node = cluster.leader();
+    List<GroupInfo> named = groups.list();
+    int chosen = random.nextInt(named.size() + 1);
+    int node =
+        chosen == named.size()
+            ? cluster.leader()
+            : Math.toIntExact(named.get(chosen).getRaft().getLeaderNodeId());
     return node == 0 ? any() : cluster.member(node);
   }
 

@@ -50,6 +50,11 @@ public final class ClusterMember {
     return node;
   }
 
+  /** The data folder. */
+  public Path dataFolder() {
+    return spec.dataFolder();
+  }
+
   /** Whether the node is running. */
   public boolean isUp() {
     return process != null;

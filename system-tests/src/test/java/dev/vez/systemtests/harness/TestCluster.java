@@ -14,22 +14,28 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Predicate;
 
-/** A cluster of three processes, connected by a {@link FaultyNetwork}. Not thread-safe. */
+/** A cluster of processes, connected by a {@link FaultyNetwork}. Not thread-safe. */
 public final class TestCluster implements AutoCloseable {
 
-  /** Number of nodes. */
+  /** Number of nodes, unless a test asks for more. */
   public static final int NODES = 3;
 
   private static final Duration POLL = Duration.ofMillis(100);
 
-  private final FaultyNetwork network = new FaultyNetwork(NODES);
+  private final FaultyNetwork network;
   private final List<ClusterMember> members = new ArrayList<>();
 
   /**
    * @param spec flags and settings shared by all nodes
    */
   public TestCluster(BrokerSpec spec) {
-    for (int node = 1; node <= NODES; node++) {
+    this(spec, NODES);
+  }
+
+  /** Prepares nodes 1 to {@code nodes}, of which there must be at least three. */
+  public TestCluster(BrokerSpec spec, int nodes) {
+    network = new FaultyNetwork(nodes);
+    for (int node = 1; node <= nodes; node++) {
       members.add(new ClusterMember(node, network, spec, peersOf(node, 1)));
     }
   }
@@ -92,13 +98,13 @@ public final class TestCluster implements AutoCloseable {
   }
 
   /**
-   * Waits until all nodes report that every node is reachable and a voter, and that there is a
+   * Waits until all nodes report that every node is reachable and has joined, and that there is a
    * leader.
    *
    * @throws AssertionError if this takes longer than {@code limit}
    */
   public void awaitWhole(Duration limit) {
-    awaitAtAll("the cluster to be whole", limit, TestCluster::isWhole);
+    awaitAtAll("the cluster to be whole", limit, this::isWhole);
   }
 
   /**
@@ -111,17 +117,19 @@ public final class TestCluster implements AutoCloseable {
     awaitAtAll(
         "all nodes to hold the same",
         limit,
-        status -> {
-          List<GroupReplica> replicas = status.getGroup().getReplicasList();
-          Map<Long, String> digests = new HashMap<>();
-          for (GroupReplica replica : replicas) {
-            String other = digests.putIfAbsent(replica.getAppliedIndex(), replica.getDigest());
-            if (other != null && !other.equals(replica.getDigest())) {
-              throw new AssertionError("Two nodes have different states: " + replicas);
-            }
-          }
-          return replicas.size() == NODES && digests.size() == 1;
-        });
+        status -> agree(status.getGroup().getReplicasList(), members.size()));
+  }
+
+  /** Whether this many replicas are at the same index. Fails if their states differ there. */
+  static boolean agree(List<GroupReplica> replicas, int count) {
+    Map<Long, String> digests = new HashMap<>();
+    for (GroupReplica replica : replicas) {
+      String other = digests.putIfAbsent(replica.getAppliedIndex(), replica.getDigest());
+      if (other != null && !other.equals(replica.getDigest())) {
+        throw new AssertionError("Two nodes have different states: " + replicas);
+      }
+    }
+    return replicas.size() == count && digests.size() == 1;
   }
 
   /**
@@ -145,11 +153,12 @@ public final class TestCluster implements AutoCloseable {
     }
   }
 
-  private static boolean isWhole(GetStatusResponse status) {
-    return status.getNodesCount() == NODES
+  private boolean isWhole(GetStatusResponse status) {
+    return status.getNodesCount() == members.size()
         && status.getNodesList().stream()
             .allMatch(node -> node.getReachable() && !node.getJoining())
-        && status.getGroup().getVotersCount() == NODES
+        && status.getGroup().getVotersCount()
+            == Math.max(NODES, status.getGroup().getWantedVoters())
         && status.getGroup().getLeaderNodeId() != 0;
   }
 

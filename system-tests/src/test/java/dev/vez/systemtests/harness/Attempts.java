@@ -1,11 +1,10 @@
-package dev.vez.systemtests.campaign;
+package dev.vez.systemtests.harness;
 
-import dev.vez.systemtests.harness.Elapse;
 import java.time.Duration;
 import java.util.function.BooleanSupplier;
 
 /** Retries an action with pauses. */
-final class Attempts {
+public final class Attempts {
 
   private static final Duration PAUSE = Duration.ofMillis(200);
 
@@ -17,7 +16,7 @@ final class Attempts {
    * @param what expected result, for example {@code node 2 to be removed}
    * @throws AssertionError if the action does not succeed within {@code limit}
    */
-  static void until(String what, Duration limit, BooleanSupplier attempt) {
+  public static void until(String what, Duration limit, BooleanSupplier attempt) {
     long end = System.nanoTime() + limit.toNanos();
     while (!attempt.getAsBoolean()) {
       if (System.nanoTime() - end > 0) {
