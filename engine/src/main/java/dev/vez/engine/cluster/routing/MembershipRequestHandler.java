@@ -111,10 +111,18 @@ final class MembershipRequestHandler {
           ? enter(member)
           : answer(CompletableFuture.completedFuture(Result.accepted(Optional.of(existing))));
     }
+    if (queueGroup.catalogue().members().all().isEmpty()
+        && !queueGroup.catalogue().directory().groups().isEmpty()) {
+      // The first member founds the groups of a restored or standalone broker, so it must be the
+      // node with their data.
+      return notYet("the first node of the cluster is still starting");
+    }
     boolean hasReplica =
         control.viewHere().nodes().contains(member.nodeId())
             || !queueGroup.catalogue().directory().groupsOn(member.nodeId()).isEmpty();
-    return hasReplica ? CompletableFuture.completedFuture(notYet(member)) : enter(member);
+    return hasReplica
+        ? notYet("node ID %d still has a replica".formatted(member.nodeId()))
+        : enter(member);
   }
 
   /** Names the leader by its peer address. */
@@ -122,9 +130,9 @@ final class MembershipRequestHandler {
     return done(Result.completed(Rejection.NotLeader.of(leaders.addressOf(leaders.known()))));
   }
 
-  private static PeerReply notYet(MemberRecord member) {
-    String why = "node ID %d still has a replica".formatted(member.nodeId());
-    return PeerReply.newBuilder().setJoined(JoinResponse.newBuilder().setNotYet(why)).build();
+  private static CompletionStage<PeerReply> notYet(String why) {
+    return CompletableFuture.completedFuture(
+        PeerReply.newBuilder().setJoined(JoinResponse.newBuilder().setNotYet(why)).build());
   }
 
   private CompletionStage<PeerReply> enter(MemberRecord member) {
