@@ -15,6 +15,7 @@ import dev.vez.simulation.world.World;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 
 /**
@@ -44,13 +45,9 @@ public final class DefaultOutage {
     world.faults().count(FaultKind.DEFAULT_OUTAGE);
     connected.forEach(node -> network(GroupId.DEFAULT).setDetached(node.id(), true));
     if (world.chance().percent(50)) {
-      SimulatedNode lost = world.chance().any(connected);
-      connected.remove(lost);
-      for (SimulatedNode other : connected) {
-        network(GroupId.DEFAULT).cut(lost.id(), other.id());
-        network(GroupId.DEFAULT).cut(other.id(), lost.id());
-      }
+      connected.remove(world.chance().any(connected));
     }
+    isolate();
     world.afterMicros(
         BEGIN_MICROS,
         () -> {
@@ -72,17 +69,30 @@ public final class DefaultOutage {
           if (isOver()) {
             return;
           }
+          isolate();
           if (looksLeft == 0) {
             world.happened(
                 new Event.Breached(
                     Invariant.GROUPS_INDEPENDENT,
-                    "No progress without the group default: " + waiting));
+                    "No progress without the group default in " + describe(waiting.getFirst())));
             waiting.clear();
           } else {
             List.copyOf(waiting).forEach(group -> connected.forEach(node -> commit(group, node)));
             lookLater(looksLeft - 1);
           }
         });
+  }
+
+  /** Must be repeated, because the end of an earlier partition restores all links. */
+  private void isolate() {
+    for (SimulatedNode lost : cluster.nodes()) {
+      if (!connected.contains(lost)) {
+        for (SimulatedNode other : connected) {
+          network(GroupId.DEFAULT).cut(lost.id(), other.id());
+          network(GroupId.DEFAULT).cut(other.id(), lost.id());
+        }
+      }
+    }
   }
 
   private void commit(GroupId group, SimulatedNode node) {
@@ -123,6 +133,26 @@ public final class DefaultOutage {
                 voters ->
                     voters.stream().filter(running::contains).count() > voters.size() / 2
                         && voters.stream().anyMatch(atFence::contains));
+  }
+
+  private String describe(GroupId group) {
+    StringBuilder text =
+        new StringBuilder(group.name() + " with " + world.groups().fence(group.number()));
+    for (SimulatedNode node : connected) {
+      node.engine(group)
+          .ifPresent(
+              engine ->
+                  text.append(
+                      "; node %d: %s, directory %d, %s"
+                          .formatted(
+                              node.id(),
+                              engine.status(),
+                              engine.group().catalogue().directory().index(),
+                              Optional.ofNullable(engine.group().replica().consensus())
+                                  .map(ConsensusGroup::view)
+                                  .orElse(null))));
+    }
+    return text.toString();
   }
 
   private RaftNetwork network(GroupId group) {

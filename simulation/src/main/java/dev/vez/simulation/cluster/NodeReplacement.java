@@ -16,7 +16,7 @@ import java.util.List;
 public final class NodeReplacement {
 
   private static final long LOOK_MICROS_MAX = 1_000_000;
-  private static final int ONE_IN_LOOKS = 12;
+  private static final int ONE_IN_LOOKS = 5;
 
   private final World world;
   private final SimulatedCluster cluster;
@@ -46,7 +46,8 @@ public final class NodeReplacement {
           && world.groups().directory().groupsOn(node.id()).isEmpty()) {
         rebuild();
       }
-    } else if (voters.size() == cluster.nodes().size()
+    } else if (node.incarnation() > rebuiltAfter
+        && voters.size() >= 3
         && world.faults().strikesOneIn(ONE_IN_LOOKS)) {
       if (world.chance().percent(50)) {
         leave();
