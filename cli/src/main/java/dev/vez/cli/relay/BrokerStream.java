@@ -24,6 +24,9 @@ final class BrokerStream implements AutoCloseable {
   private static final Metadata.Key<String> BYTES_MAX =
       Metadata.Key.of("vez-max-message-bytes", Metadata.ASCII_STRING_MARSHALLER);
 
+  private static final Metadata.Key<String> GROUPS =
+      Metadata.Key.of("vez-groups", Metadata.ASCII_STRING_MARSHALLER);
+
   private final Channel channel;
   private final ClientCall<PublishRequest, PublishResponse> call;
 
@@ -31,6 +34,7 @@ final class BrokerStream implements AutoCloseable {
   private final BlockingQueue<Object> events = new LinkedBlockingQueue<>();
 
   private int bytesMax;
+  private boolean hasGroups;
 
   BrokerStream(Channel channel) {
     this.channel = channel;
@@ -41,7 +45,9 @@ final class BrokerStream implements AutoCloseable {
 
   /** Waits until the broker has accepted the call. */
   void awaitOpen(Deadline deadline) throws InterruptedException {
-    String limit = ((Metadata) next(deadline)).get(BYTES_MAX);
+    Metadata headers = (Metadata) next(deadline);
+    hasGroups = headers.containsKey(GROUPS);
+    String limit = headers.get(BYTES_MAX);
     if (limit == null) {
       throw Status.UNIMPLEMENTED.withDescription("this is not a Vez broker").asRuntimeException();
     }
@@ -51,6 +57,16 @@ final class BrokerStream implements AutoCloseable {
   /** The size up to which the broker accepts a message, or a request. */
   int bytesMax() {
     return bytesMax;
+  }
+
+  /** Whether the call accepts only the queues of one Raft group. */
+  boolean hasGroups() {
+    return hasGroups;
+  }
+
+  /** Whether the call has ended while it was idle. */
+  boolean hasEnded() {
+    return events.peek() instanceof Status;
   }
 
   /** Throws if the call has ended while it was idle. */

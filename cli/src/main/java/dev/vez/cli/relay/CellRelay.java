@@ -77,59 +77,59 @@ final class CellRelay {
       try (BrokerStream stream = new BrokerStream(channel)) {
         // A relay that cannot reach the broker must leave the lock to the others.
         stream.awaitOpen(deadline());
-        try (OutboxTable table = new OutboxTable(database)) {
+        try (OutboxTable table = new OutboxTable(database);
+            GroupStreams streams = new GroupStreams(channel, stream)) {
           table.verify();
-          poll(table, stream);
+          poll(table, streams);
         }
       } catch (SQLException failure) {
         reportOutage(Database.describe(failure));
       } catch (StatusRuntimeException failure) {
-        VezException cause = VezException.of(failure);
-        reportOutage(
-            "Broker %s: %s: %s".formatted(channel.authority(), cause.code(), cause.getMessage()));
+        reportBrokerOutage(failure);
       }
     } while (!stop.await(RECONNECT_MILLIS, TimeUnit.MILLISECONDS));
   }
 
-  private void poll(OutboxTable table, BrokerStream stream)
+  private void poll(OutboxTable table, GroupStreams streams)
       throws SQLException, InterruptedException {
     long pauseNanos = 0;
     while (!stop.await(pauseNanos, TimeUnit.NANOSECONDS)) {
       long start = System.nanoTime();
-      boolean wasBusy = visitAllFlows(table, stream);
+      boolean wasBusy = visitAllFlows(table, streams);
       // Finding nothing is expensive if many flows are held back, or vacuum is behind.
       pauseNanos = wasBusy ? 0 : Math.max(pollInterval.toNanos(), System.nanoTime() - start);
     }
   }
 
   /** Gives each flow a turn, unless another relay takes over. Returns whether any row was due. */
-  private boolean visitAllFlows(OutboxTable table, BrokerStream stream)
+  private boolean visitAllFlows(OutboxTable table, GroupStreams streams)
       throws SQLException, InterruptedException {
     boolean wasBusy = false;
     boolean hasLock;
     do {
-      stream.checkOpen();
+      streams.beginRound();
       Deadline deadline = deadline();
       hasLock = table.begin(cell);
-      List<Row> rows = hasLock ? turns.take(table, stream.bytesMax()) : List.of();
+      List<Row> rows =
+          hasLock ? turns.take(table, streams.bytesMax(), streams::isPaused) : List.of();
       if (rows.isEmpty()) {
         table.commit();
       } else {
         wasBusy = true;
-        relay(rows, table, stream, deadline);
+        relay(rows, table, streams, deadline);
       }
-      reportHealthy();
+      streams.failure().ifPresentOrElse(this::reportBrokerOutage, this::reportHealthy);
     } while (hasLock && !turns.hasWrapped() && stop.getCount() > 0);
     return wasBusy;
   }
 
-  private void relay(List<Row> rows, OutboxTable table, BrokerStream stream, Deadline deadline)
+  private void relay(List<Row> rows, OutboxTable table, GroupStreams streams, Deadline deadline)
       throws SQLException, InterruptedException {
     Round round = new Round();
     Deadline slow = Deadline.after(1, TimeUnit.SECONDS);
     boolean wasFast = false;
     try {
-      round.publish(rows, stream, deadline);
+      round.publish(rows, streams, deadline);
       wasFast = !slow.isExpired();
     } finally {
       turns.adapt(wasFast);
@@ -160,6 +160,12 @@ final class CellRelay {
       outageLog = new LogThrottle();
       LOG.info("Relaying vez_outbox to {}", channel.authority());
     }
+  }
+
+  private void reportBrokerOutage(StatusRuntimeException failure) {
+    VezException cause = VezException.of(failure);
+    reportOutage(
+        "Broker %s: %s: %s".formatted(channel.authority(), cause.code(), cause.getMessage()));
   }
 
   private void reportOutage(String cause) {

@@ -27,28 +27,30 @@ final class Round {
   private final Set<Flow> heldBack = new HashSet<>();
 
   /**
-   * Publishes the rows.
+   * Publishes the rows. Those of an unavailable Raft group get no outcome.
    *
    * @throws StatusRuntimeException if the broker is unavailable. The outcomes so far remain valid
    */
-  void publish(List<Row> rows, BrokerStream stream, Deadline deadline) throws InterruptedException {
+  void publish(List<Row> rows, GroupStreams streams, Deadline deadline)
+      throws InterruptedException {
     Map<String, List<Outgoing>> byQueue = new LinkedHashMap<>();
     for (Row row : rows) {
       try {
-        Outgoing outgoing = new Outgoing(row, row.toMessage(stream.bytesMax()));
+        Outgoing outgoing = new Outgoing(row, row.toMessage(streams.bytesMax()));
         byQueue.computeIfAbsent(row.flow().queue(), _ -> new ArrayList<>()).add(outgoing);
       } catch (IllegalArgumentException invalid) {
         errors.add(new RowError(row.id(), "INVALID_ARGUMENT: " + invalid.getMessage(), null));
       }
     }
-    byQueue.forEach(
-        (queue, batch) -> {
-          PublishRequest.Builder request = PublishRequest.newBuilder().setQueue(queue);
-          batch.forEach(each -> request.addMessages(each.message()));
-          stream.send(request.build(), deadline);
-        });
-    for (List<Outgoing> batch : byQueue.values()) {
-      read(batch, stream.receive(deadline));
+    streams.findGroups(List.copyOf(byQueue.keySet()), deadline);
+    for (var batch : byQueue.entrySet()) {
+      PublishRequest.Builder request = PublishRequest.newBuilder().setQueue(batch.getKey());
+      batch.getValue().forEach(each -> request.addMessages(each.message()));
+      streams.use(batch.getKey(), deadline, stream -> stream.send(request.build(), deadline));
+    }
+    for (var batch : byQueue.entrySet()) {
+      streams.use(
+          batch.getKey(), deadline, stream -> read(batch.getValue(), stream.receive(deadline)));
     }
   }
 

@@ -29,7 +29,8 @@ final class RoundRobin {
   }
 
   /** Locks and returns the next rows. They fit into {@code bytesMax}, unless there is only one. */
-  List<Row> take(OutboxTable table, int bytesMax) throws SQLException {
+  List<Row> take(OutboxTable table, int bytesMax, Predicate<String> isQueuePaused)
+      throws SQLException {
     List<Head> heads = table.heads(next, ROWS_MAX + 1);
     next = Flow.FIRST;
     List<Head> chosen = new ArrayList<>();
@@ -42,7 +43,7 @@ final class RoundRobin {
         next = head.flow();
         break;
       }
-      if (head.isDue() && isOwn.test(head.flow())) {
+      if (head.isDue() && isOwn.test(head.flow()) && !isQueuePaused.test(head.flow().queue())) {
         chosen.add(head);
         spareBytes -= size(head);
       }

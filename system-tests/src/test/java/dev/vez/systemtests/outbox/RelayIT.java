@@ -14,7 +14,9 @@ import dev.vez.client.Message;
 import dev.vez.client.Published;
 import dev.vez.client.Settings;
 import dev.vez.ports.runtime.Conditions;
+import dev.vez.protos.vez.v1.CreateGroupRequest;
 import dev.vez.protos.vez.v1.NewMessage;
+import dev.vez.protos.vez.v1.VezAdminGrpc;
 import dev.vez.systemtests.harness.TestClient;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -56,7 +58,7 @@ final class RelayIT {
   static void start() throws IOException, InterruptedException {
     postgres = new Postgres(folder);
     postgres.createOutbox();
-    broker = VezServer.start(TestConfig.with(folder.resolve("broker")));
+    broker = VezServer.start(TestConfig.with(folder.resolve("broker"), "groups.max=1"));
     client = TestClient.of(new BrokerAddress("127.0.0.1", broker.port()));
     startRelay();
   }
@@ -137,6 +139,26 @@ final class RelayIT {
 
     postgres.sql("UPDATE vez_outbox SET error = NULL WHERE error LIKE 'UNIQUE_KEY_CONFLICT:%'");
     assertThat(take("bad", 1)).extracting(Job::text).containsExactly("repaired");
+  }
+
+  @Test
+  void shouldPublishToSeveralRaftGroups() {
+    client
+        .call(
+            VezAdminGrpc.getCreateGroupMethod(),
+            CreateGroupRequest.newBuilder().setName("billing").addQueues("invoices").build())
+        .toCompletableFuture()
+        .join();
+    List<String> queues = List.of("invoices", "letters");
+    queues.forEach(queue -> client.vez().declareQueue(queue));
+
+    postgres.sql("BEGIN");
+    queues.forEach(queue -> fill(queue, "'acme'", 2));
+    postgres.sql("COMMIT");
+
+    for (String queue : queues) {
+      assertThat(take(queue, 2)).extracting(Job::text).containsExactly("1", "2");
+    }
   }
 
   @Test
