@@ -262,7 +262,16 @@ public final class GroupReplica<M extends StateMachine> {
    *     because the disk is full
    */
   public CompletionStage<ReplicaState> checkpoint(Path folder) {
-    return copyState(folder, (current, position) -> stateOf(current));
+    CompletableFuture<ReplicaState> taken =
+        copyState(folder, (current, position) -> stateOf(current)).toCompletableFuture();
+    // The thread of a stopped replica drops tasks.
+    var _ =
+        CompletableFuture.anyOf(taken, stopped)
+            .thenRun(
+                () ->
+                    taken.completeExceptionally(
+                        new IllegalStateException("the replica has stopped")));
+    return taken;
   }
 
   private <T> CompletionStage<T> copyState(

@@ -63,6 +63,14 @@ class GroupReplicaFailureTest {
   }
 
   @Test
+  void shouldFailACheckpointAfterItHasStopped() {
+    var _ = group.replica.stop(1_000);
+    group.scheduler.advanceMillis(5_000);
+
+    assertThat(group.replica.checkpoint(Path.of("unused"))).isCompletedExceptionally();
+  }
+
+  @Test
   void shouldStopRegularlyWhenTheDrainTimeIsOver() {
     TestRequest request = group.submit("a");
     group.scheduler.runReady();
