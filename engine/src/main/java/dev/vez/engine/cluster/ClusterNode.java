@@ -79,7 +79,7 @@ public final class ClusterNode {
             host, GroupId.DEFAULT.number(), queueGroup.replica(), leaders::isHere);
     MembershipService membership = new MembershipService(queueGroup);
     readIndex = new CatalogueReadIndex(queueGroup, leaders, peerClient, timers, REFRESH_MILLIS_MAX);
-    clusterAdmin = new ClusterAdminService(setup, members, membership, control);
+    clusterAdmin = new ClusterAdminService(setup, members, membership, control, namedGroups);
 
     apiKeys = new ApiKeyChangesAtLeader(localApiKeys, router, peerClient);
     peerRequestHandler =

@@ -64,6 +64,11 @@ record GroupPeers(NamedGroups groups, GroupAdminService admin) implements NamedG
     return isNeeded;
   }
 
+  @Override
+  public CompletionStage<Result<Done>> requireRemovable(long nodeId) {
+    return admin.statuses().requireRemovable(nodeId);
+  }
+
   private CompletionStage<Result<Done>> spareHere(int group, long nodeId) {
     return groups
         .control(group)

@@ -1,6 +1,7 @@
 package dev.vez.engine.node;
 
 import dev.vez.domain.id.GroupId;
+import dev.vez.domain.record.MemberRecord;
 import dev.vez.domain.record.NamedGroup;
 import dev.vez.domain.record.Placement;
 import dev.vez.engine.cluster.membership.DivergenceDetector;
@@ -144,5 +145,46 @@ record GroupStatusReader(NamedGroups groups, Timers timers) {
                               <= voters.size() / 2);
               return isLost ? Result.accepted(Done.INSTANCE) : Result.rejected(notLost);
             });
+  }
+
+  /**
+   * Is rejected while a group must replace other nodes first. A cluster of two voters has no
+   * replacement to wait for.
+   */
+  CompletionStage<Result<Done>> requireRemovable(long nodeId) {
+    CompletionStage<Result<Done>> all =
+        CompletableFuture.completedFuture(Result.accepted(Done.INSTANCE));
+    if (groups.members().all().stream()
+            .filter(each -> each.role() == MemberRecord.Role.VOTER)
+            .count()
+        <= 2) {
+      return all;
+    }
+    for (NamedGroup group : groups.directory().groupsOn(nodeId)) {
+      Rejection tooEarly =
+          new Rejection.InvalidArgument(
+              "node_id",
+              "group \"%s\" would lose its majority; wait until vez group list shows that it has replaced its missing nodes"
+                  .formatted(group.name()));
+      all =
+          all.thenCombine(
+              states(group),
+              (result, states) ->
+                  losesMajority(states, nodeId) ? Result.rejected(tooEarly) : result);
+    }
+    return all;
+  }
+
+  /** A group that has already lost its majority must not prevent the removal of its nodes. */
+  private boolean losesMajority(Map<Long, NodeState> states, long removed) {
+    List<Long> voters = newestView(states).voters();
+    List<Long> reachable = voters.stream().filter(states::containsKey).toList();
+    long remaining =
+        reachable.stream()
+            .filter(node -> node != removed && groups.members().find(node) != null)
+            .count();
+    return reachable.contains(removed)
+        && reachable.size() > voters.size() / 2
+        && remaining <= voters.size() / 2;
   }
 }

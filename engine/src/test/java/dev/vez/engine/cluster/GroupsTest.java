@@ -237,6 +237,20 @@ class GroupsTest {
   }
 
   @Test
+  void shouldNotRemoveASecondNodeOfAGroupBeforeTheFirstIsReplaced() {
+    cluster.logs.holdBack(5);
+    cluster.accepted(cluster.groups().move("billing", List.of(2L, 3L, 5L)));
+    cluster.accepted(cluster.clusterAdmin(1).removeNode(4));
+    assertThat(cluster.rejected(cluster.clusterAdmin(1).removeNode(3)))
+        .asString()
+        .contains("would lose its majority");
+
+    cluster.logs.holdBack(0);
+    cluster.scheduler.advanceMillis(10_000);
+    cluster.accepted(cluster.clusterAdmin(1).removeNode(3));
+  }
+
+  @Test
   void shouldReplaceARemovedLeader() {
     cluster.accepted(cluster.clusterAdmin(1).removeNode(2));
     cluster.scheduler.advanceMillis(10_000);

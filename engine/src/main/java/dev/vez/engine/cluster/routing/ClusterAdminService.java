@@ -32,16 +32,19 @@ public final class ClusterAdminService implements ClusterAdmin {
   private final MemberView members;
   private final MembershipService membership;
   private final ConsensusGroupClient control;
+  private final NamedGroupPeers namedGroups;
 
   public ClusterAdminService(
       ClusterSetup setup,
       MemberView members,
       MembershipService membership,
-      ConsensusGroupClient control) {
+      ConsensusGroupClient control,
+      NamedGroupPeers namedGroups) {
     this.setup = setup;
     this.members = members;
     this.membership = membership;
     this.control = control;
+    this.namedGroups = namedGroups;
   }
 
   @Override
@@ -101,7 +104,8 @@ public final class ClusterAdminService implements ClusterAdmin {
 
   @Override
   public CompletionStage<Result<Done>> removeNode(long nodeId) {
-    return membership.remove(nodeId, /* returns= */ false);
+    return Result.then(
+        namedGroups.requireRemovable(nodeId), _ -> membership.remove(nodeId, /* returns= */ false));
   }
 
   @Override

@@ -4,6 +4,8 @@ import dev.vez.engine.cluster.leadership.ConsensusGroupClient;
 import dev.vez.engine.cluster.peer.NodeState;
 import dev.vez.engine.cluster.peer.proto.PeerReply;
 import dev.vez.engine.cluster.peer.proto.PeerRequest;
+import dev.vez.ports.result.Done;
+import dev.vez.ports.result.Result;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
@@ -16,6 +18,12 @@ public interface NamedGroupPeers {
 
   /** Whether any named group {@linkplain ConsensusGroupClient#needs needs} a node. */
   CompletionStage<Boolean> need(long nodeId);
+
+  /**
+   * Is rejected if a working group would lose its majority when the removed nodes and this one
+   * stop.
+   */
+  CompletionStage<Result<Done>> requireRemovable(long nodeId);
 
   /** Returns the named groups with a replica on this node. */
   List<ConsensusGroupClient> hosted();
