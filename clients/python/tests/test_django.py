@@ -247,6 +247,22 @@ def test_failure_after_the_commit_spares_the_other_tasks(tasks):
     assert tasks.finish(later).return_value == 6
 
 
+def test_failing_headers_after_the_commit_spare_the_other_tasks(broker):
+    errors = []
+
+    def headers():
+        if errors:
+            raise errors.pop()
+        return {}
+
+    with Tasks(broker, headers=headers) as tasks:
+        with pytest.raises(LookupError, match="committed, but 1 of its 2"), transaction.atomic():
+            tasks(add).enqueue(2, 2)
+            later = tasks(add).enqueue(3, 3)
+            errors.append(LookupError("no request"))
+        assert tasks.finish(later).return_value == 6
+
+
 def test_client_warns_once_within_a_transaction(tasks, caplog):
     with transaction.atomic():
         tasks(add, on_commit=False).enqueue(1, 1)

@@ -7,6 +7,7 @@ import inspect
 import logging
 import os
 import threading
+from concurrent.futures import Future
 from datetime import timedelta
 from functools import cached_property, partial
 from typing import Any
@@ -250,7 +251,11 @@ class Backend(BaseTaskBackend):
         return self._job_types[path, queue]
 
     def _send(self, queue: str, message: service_pb2.NewMessage) -> Wait:
-        answer = self.client._send_task(queue, message)
+        try:
+            answer = self.client._send_task(queue, message)
+        except Exception as error:  # In a commit hook, it would make Django skip the transaction's other tasks.
+            answer = Future()
+            answer.set_exception(error)
 
         def wait() -> None:
             try:
