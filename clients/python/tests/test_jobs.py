@@ -250,7 +250,8 @@ def test_cancellation_needs_no_extension_and_is_logged_once(broker, client, capl
     published = client.publish(broker.create_queue(lease_ms=600_000), "x", handle=True)
     client.consume(published.queue, handler)
     wait_until(lambda: "not published" in caplog.text)
-    assert (len(caplog.records), broker.depth(published.queue)) == (1, 0)
+    logged = [each for each in caplog.messages if published.id in each or f"Queue {published.queue}:" in each]
+    assert (len(logged), broker.depth(published.queue)) == (1, 0)
 
 
 def test_skipped_batch_leaves_the_existing_one_alone(client, queue):

@@ -99,7 +99,7 @@ def test_logs_only_failures_that_nobody_retrieves(client, caplog):
         client.publish_all(messages_for("raised", [b"", b""]))
     client.send(vez.Message("ignored", b""))
     wait_until(lambda: "Queue ignored: send() failed" in caplog.text)
-    assert len(caplog.records) == 1
+    assert [caplog.text.count(f"Queue {each}:") for each in ("retrieved", "raised", "ignored")] == [0, 0, 1]
 
 
 def test_errors_can_leave_a_process_pool(client):

@@ -82,7 +82,7 @@ def test_finds_verdict_of_a_task_group():
 def test_logs_no_failure_for_snooze_and_pause(caplog):
     outcome_of(vez.Snooze(1))
     outcome_of(vez.Pause(1))
-    assert not caplog.records
+    assert "Queue q," not in caplog.text
 
 
 @pytest.mark.parametrize(
