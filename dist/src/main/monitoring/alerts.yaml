@@ -25,21 +25,21 @@ groups:
           runbook_url: docs/operations.md#veznotserving
 
       - alert: VezNoLeader
-        expr: max by (job) (vez_raft_leader) == 0
+        expr: max by (job, group) (vez_raft_leader) == 0
         for: 1m
         labels:
           severity: critical
         annotations:
-          summary: The cluster {{ $labels.job }} has no leader
-          description: The cluster cannot accept or deliver messages.
+          summary: The cluster {{ $labels.job }} has no leader{{ with $labels.group }} in group {{ . }}{{ end }}
+          description: The {{ if $labels.group }}group{{ else }}cluster{{ end }} cannot accept or deliver messages.
           runbook_url: docs/operations.md#veznoleader
 
       - alert: VezLeaderChanges
-        expr: max by (job) (increase(vez_raft_leader_changes_total[15m])) > 10
+        expr: max by (job, group) (increase(vez_raft_leader_changes_total[15m])) > 10
         labels:
           severity: warning
         annotations:
-          summary: The cluster {{ $labels.job }} is changing leaders too often
+          summary: The cluster {{ $labels.job }} is changing leaders too often{{ with $labels.group }} in group {{ . }}{{ end }}
           description: '{{ $value | printf "%.0f" }} leader changes in the last 15 minutes.'
           runbook_url: docs/operations.md#vezleaderchanges
 
@@ -48,24 +48,24 @@ groups:
         # A node that copies a snapshot is catching up, unless the copy stalls or keeps starting over.
         expr: |-
           (vez_raft_applied_index
-            < on (job) group_left () max by (job) (vez_raft_applied_index offset 5m))
-          unless on (job, instance) (
+            < on (job, group) group_left () max by (job, group) (vez_raft_applied_index offset 5m))
+          unless on (job, instance, group) (
             changes(vez_snapshot_copy_received_bytes[5m]) > 0 and resets(vez_snapshot_copy_received_bytes[1h]) < 3)
         for: 10m
         labels:
           severity: warning
         annotations:
-          summary: The replica on {{ $labels.instance }} is lagging
+          summary: The replica on {{ $labels.instance }} is lagging{{ with $labels.group }} in group {{ . }}{{ end }}
           description: The replica is missing log entries from more than five minutes ago. The cluster may lose its majority if another node fails.
           runbook_url: docs/operations.md#vezreplicationlag
 
       - alert: VezReplicasDiverged
         # The range bridges leader changes, and checks at which the diverged node did not answer.
-        expr: max by (job) (max_over_time(vez_raft_diverged[5m])) == 1
+        expr: max by (job, group) (max_over_time(vez_raft_diverged[5m])) == 1
         labels:
           severity: critical
         annotations:
-          summary: The replicas of the cluster {{ $labels.job }} have diverged
+          summary: The replicas of the cluster {{ $labels.job }} have diverged{{ with $labels.group }} in group {{ . }}{{ end }}
           description: Nodes have different data at the same log index. A leader change can lose or duplicate messages.
           runbook_url: docs/operations.md#vezreplicasdiverged
 

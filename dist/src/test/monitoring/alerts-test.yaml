@@ -192,6 +192,41 @@ tests:
           - labels: '{instance="d:9464"}'
             value: 1
 
+  # The group "default", which has no label, and the quiet group "mail" are healthy, and must not hide "billing".
+  - name: Raft alerts with several groups
+    interval: 1m
+    input_series:
+      - series: 'vez_raft_leader{job="vez", instance="a:9464"}'
+        values: '1x30'
+      - series: 'vez_raft_leader{job="vez", instance="a:9464", group="billing"}'
+        values: '0x30'
+      - series: 'vez_raft_leader_changes_total{job="vez", instance="a:9464", group="billing"}'
+        values: '1+1x30'
+      - series: 'vez_raft_diverged{job="vez", instance="a:9464", group="billing"}'
+        values: '1x30'
+      - series: 'vez_raft_applied_index{job="vez", instance="a:9464"}'
+        values: '20000+100x30'
+      - series: 'vez_raft_applied_index{job="vez", instance="a:9464", group="mail"}'
+        values: '7x30'
+      - series: 'vez_raft_applied_index{job="vez", instance="a:9464", group="billing"}'
+        values: '500+1x30'
+      - series: 'vez_raft_applied_index{job="vez", instance="b:9464", group="billing"}'
+        values: '100x30'
+      - series: 'vez_snapshot_copy_received_bytes{job="vez", instance="b:9464", group="mail"}'
+        values: '0+1000x30'
+    promql_expr_test:
+      - expr: count by (alertname, group) (ALERTS{alertstate="firing"})
+        eval_time: 20m
+        exp_samples:
+          - labels: '{alertname="VezNoLeader", group="billing"}'
+            value: 1
+          - labels: '{alertname="VezLeaderChanges", group="billing"}'
+            value: 1
+          - labels: '{alertname="VezReplicationLag", group="billing"}'
+            value: 1
+          - labels: '{alertname="VezReplicasDiverged", group="billing"}'
+            value: 1
+
   - name: VezDiskFull
     interval: 1m
     input_series:

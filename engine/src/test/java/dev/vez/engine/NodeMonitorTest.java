@@ -2,6 +2,7 @@ package dev.vez.engine;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.vez.domain.id.GroupId;
 import dev.vez.domain.message.DelayedCounts;
 import dev.vez.domain.queue.stats.QueueLoad;
 import dev.vez.ports.api.QueueStats.TenantStats;
@@ -57,11 +58,11 @@ class NodeMonitorTest {
   @Test
   void shouldReadTheReplica() {
     assertThat(node.broker().monitor().isServing()).isTrue();
-    ReplicaReading before = node.broker().monitor().replica().orElseThrow();
+    ReplicaReading before = node.broker().monitor().replica(GroupId.DEFAULT).orElseThrow();
 
     node.published("orders", "hello");
 
-    assertThat(node.broker().monitor().replica())
+    assertThat(node.broker().monitor().replica(GroupId.DEFAULT))
         .contains(new ReplicaReading(true, 1, before.appliedIndex() + 1, false));
   }
 
@@ -79,10 +80,11 @@ class NodeMonitorTest {
     node.stop();
 
     assertThat(node.broker().monitor().isServing()).isFalse();
-    assertThat(node.broker().monitor().replica().map(ReplicaReading::isLeader)).contains(false);
+    assertThat(node.broker().monitor().replica(GroupId.DEFAULT).map(ReplicaReading::isLeader))
+        .contains(false);
   }
 
   private QueueReadings readings() {
-    return node.accepted(node.broker().monitor().queues());
+    return node.accepted(node.broker().monitor().queues(GroupId.DEFAULT));
   }
 }

@@ -1,6 +1,8 @@
 package dev.vez.app.telemetry;
 
+import dev.vez.domain.id.GroupId;
 import dev.vez.ports.monitoring.NodeMonitor;
+import dev.vez.ports.monitoring.ReplicaReading;
 import dev.vez.ports.storage.StoreException;
 import io.opentelemetry.api.common.AttributeKey;
 import io.opentelemetry.api.common.Attributes;
@@ -71,15 +73,19 @@ final class NodeGauges {
             "1 if this node is the leader and replicas have diverged, else 0");
     meter.batchCallback(
         () -> {
-          monitor
-              .replica()
-              .ifPresent(
-                  replica -> {
-                    leader.record(replica.isLeader() ? 1 : 0, common);
-                    changes.record(replica.leaderChanges(), common);
-                    applied.record(replica.appliedIndex(), common);
-                    diverged.record(replica.hasFoundDivergence() ? 1 : 0, common);
-                  });
+          for (GroupId group : monitor.groups()) {
+            Attributes attributes = attributesOf(group);
+            ReplicaReading replica = monitor.replica(group).orElse(null);
+            if (replica != null) {
+              leader.record(replica.isLeader() ? 1 : 0, attributes);
+              changes.record(replica.leaderChanges(), attributes);
+              applied.record(replica.appliedIndex(), attributes);
+              diverged.record(replica.hasFoundDivergence() ? 1 : 0, attributes);
+            } else if (!group.isDefault()) {
+              // Lets an alert fire even if all nodes of the group are down.
+              leader.record(0, attributes);
+            }
+          }
         },
         leader,
         changes,
@@ -95,18 +101,26 @@ final class NodeGauges {
         gauge(
             "vez.snapshot_copy.remaining", "s", "Estimated time until the snapshot copy completes");
     meter.batchCallback(
-        () ->
+        () -> {
+          for (GroupId group : monitor.groups()) {
             monitor
-                .snapshotCopy()
+                .snapshotCopy(group)
                 .ifPresent(
                     copy -> {
-                      size.record(copy.totalBytes(), common);
-                      received.record(copy.copiedBytes(), common);
-                      remaining.record(copy.remainingSeconds(), common);
-                    }),
+                      size.record(copy.totalBytes(), attributesOf(group));
+                      received.record(copy.copiedBytes(), attributesOf(group));
+                      remaining.record(copy.remainingSeconds(), attributesOf(group));
+                    });
+          }
+        },
         size,
         received,
         remaining);
+  }
+
+  /** {@code default} has no label, so its series continue when groups are enabled. */
+  private Attributes attributesOf(GroupId group) {
+    return group.isDefault() ? common : common.toBuilder().put("group", group.name()).build();
   }
 
   /** Registers the gauges of the disk. */

@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -160,7 +161,7 @@ final class QueueGauges {
 
   private void record() {
     counters.queues().retainIf(monitor::hasQueue);
-    read().ifPresent(this::record);
+    record(readAll());
     for (MeteredQueue queue : counters.queues().all()) {
       queue.shares.check().forEach((label, share) -> ratio.record(share, queue.withTenant(label)));
     }
@@ -219,10 +220,23 @@ final class QueueGauges {
         .build();
   }
 
+  /** Asks all groups at once, so that a slow one does not hide the others. */
+  private QueueReadings readAll() {
+    long endNanos = System.nanoTime() + COLLECTION_NANOS_MAX;
+    var answers = monitor.groups().stream().map(monitor::queues).toList();
+    List<QueueReadings> groups =
+        answers.stream().flatMap(answer -> read(answer, endNanos).stream()).toList();
+    return new QueueReadings(
+        groups.stream().flatMap(each -> each.queues().stream()).toList(),
+        groups.stream().flatMap(each -> each.longestWaits().stream()).toList(),
+        groups.stream().flatMap(each -> each.sharedLimits().stream()).toList());
+  }
+
   /** Returns the readings if this node is the leader and answers within the time limit. */
-  private Optional<QueueReadings> read() {
+  private static Optional<QueueReadings> read(
+      CompletionStage<Result<QueueReadings>> answer, long endNanos) {
     try {
-      return monitor.queues().toCompletableFuture().get(COLLECTION_NANOS_MAX, TimeUnit.NANOSECONDS)
+      return answer.toCompletableFuture().get(endNanos - System.nanoTime(), TimeUnit.NANOSECONDS)
               instanceof Result.Accepted<QueueReadings>(var readings)
           ? Optional.of(readings)
           : Optional.empty();

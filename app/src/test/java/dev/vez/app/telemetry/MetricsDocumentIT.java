@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.vez.app.runtime.DiskSpace;
 import dev.vez.app.server.TestConfig;
 import dev.vez.domain.effect.MessagesDropped;
+import dev.vez.domain.id.GroupId;
 import dev.vez.domain.message.DelayedCounts;
 import dev.vez.domain.queue.stats.QueueLoad;
 import dev.vez.ports.api.QueueStats.SharedLimitStats;
@@ -75,6 +76,7 @@ final class MetricsDocumentIT {
   @BeforeAll
   static void reportEverything() throws IOException {
     FixedReadings node = new FixedReadings();
+    node.named.put(new GroupId(1, "g"), new QueueReadings(List.of(), List.of(), List.of()));
     node.has(
         new QueueReadings(
             List.of(

@@ -2,6 +2,7 @@ package dev.vez.app.telemetry;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.vez.domain.id.GroupId;
 import dev.vez.domain.message.DelayedCounts;
 import dev.vez.domain.queue.stats.QueueLoad;
 import dev.vez.ports.api.QueueStats.SharedLimitStats;
@@ -209,6 +210,18 @@ class QueueGaugesTest {
     assertThat(check())
         .doesNotContainKey("vez.queue.depth{orders}")
         .containsKey("vez.tenant.deliveries{orders, acme}");
+  }
+
+  @Test
+  void shouldShowTheQueuesOfOtherGroupsIfOneDoesNotAnswer() {
+    register(true);
+    node.named.put(new GroupId(1, "shop"), readings("acme", "api"));
+    node.named.put(
+        new GroupId(2, "mail"), new QueueReadings(List.of(empty("mail")), List.of(), List.of()));
+
+    assertThat(check())
+        .containsEntry("vez.queue.depth{orders}", 1.0)
+        .containsEntry("vez.queue.depth{mail}", 0.0);
   }
 
   /** Clients can create and delete any number of queues. */

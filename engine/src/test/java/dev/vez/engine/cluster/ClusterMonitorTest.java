@@ -2,6 +2,7 @@ package dev.vez.engine.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.vez.domain.id.GroupId;
 import dev.vez.ports.api.Problem;
 import dev.vez.ports.monitoring.QueueReading;
 import dev.vez.ports.monitoring.QueueReadings;
@@ -37,7 +38,7 @@ class ClusterMonitorTest {
     List<ReplicaReading> readings =
         LongStream.rangeClosed(1, 3)
             .boxed()
-            .flatMap(node -> cluster.node(node).monitor().replica().stream())
+            .flatMap(node -> cluster.node(node).monitor().replica(GroupId.DEFAULT).stream())
             .toList();
 
     assertThat(readings).hasSize(3);
@@ -114,7 +115,7 @@ class ClusterMonitorTest {
   }
 
   private boolean hasFoundDivergence(long node) {
-    return cluster.node(node).monitor().replica().orElseThrow().hasFoundDivergence();
+    return cluster.node(node).monitor().replica(GroupId.DEFAULT).orElseThrow().hasFoundDivergence();
   }
 
   private List<String> problemsAt(long node) {
@@ -125,7 +126,7 @@ class ClusterMonitorTest {
   }
 
   private Stream<String> queuesOf(long node) {
-    return cluster.await(cluster.node(node).monitor().queues())
+    return cluster.await(cluster.node(node).monitor().queues(GroupId.DEFAULT))
             instanceof Result.Accepted<QueueReadings>(var readings)
         ? readings.queues().stream().map(QueueReading::name)
         : Stream.of();

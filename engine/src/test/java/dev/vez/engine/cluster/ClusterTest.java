@@ -87,7 +87,7 @@ class ClusterTest {
     assertThat(cluster.status(1).nodes())
         .extracting(ClusterStatus.Node::snapshotCopy)
         .containsExactly(Optional.empty(), Optional.empty(), Optional.of(copy));
-    assertThat(cluster.node(3).monitor().snapshotCopy()).contains(copy);
+    assertThat(cluster.node(3).monitor().snapshotCopy(GroupId.DEFAULT)).contains(copy);
   }
 
   /** logback-test.xml sends the log to standard output. */

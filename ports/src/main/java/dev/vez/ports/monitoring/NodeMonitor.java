@@ -1,7 +1,9 @@
 package dev.vez.ports.monitoring;
 
+import dev.vez.domain.id.GroupId;
 import dev.vez.ports.consensus.SnapshotCopy;
 import dev.vez.ports.result.Result;
+import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletionStage;
@@ -15,17 +17,20 @@ public interface NodeMonitor {
   /** Whether this node accepts calls: there is a leader, here or on another node. */
   boolean isServing();
 
-  /** Returns this node's replica; empty if it has none, or is still opening it. */
-  Optional<ReplicaReading> replica();
+  /** Returns all Raft groups, also those without a replica on this node. */
+  List<GroupId> groups();
+
+  /** Returns this node's replica of a group; empty if it has none, or is still opening it. */
+  Optional<ReplicaReading> replica(GroupId group);
 
   /** Progress while this node copies or installs the leader's snapshot. */
-  Optional<SnapshotCopy> snapshotCopy();
+  Optional<SnapshotCopy> snapshotCopy(GroupId group);
 
   /**
-   * Returns the queues. Rejected if this node is not the leader, so that exactly one node of a
-   * cluster reports each queue.
+   * Returns a group's queues. Rejected if this node is not the leader, so that exactly one node of
+   * a cluster reports each queue.
    */
-  CompletionStage<Result<QueueReadings>> queues();
+  CompletionStage<Result<QueueReadings>> queues(GroupId group);
 
   /**
    * Returns when the latest complete backup was created, in seconds since 1970; empty if there is
@@ -33,6 +38,6 @@ public interface NodeMonitor {
    */
   OptionalLong latestBackupSeconds();
 
-  /** Whether a queue exists, on any node of the cluster. */
+  /** Whether a queue exists in a group with a replica on this node. */
   boolean hasQueue(String name);
 }
