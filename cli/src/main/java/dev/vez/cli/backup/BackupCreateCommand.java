@@ -8,11 +8,8 @@ import dev.vez.cli.support.CommandFailure;
 import dev.vez.engine.catalogue.ConfigView;
 import dev.vez.protos.vez.v1.Checkpoint;
 import dev.vez.protos.vez.v1.CheckpointFile;
-import dev.vez.protos.vez.v1.CreateCheckpointRequest;
 import dev.vez.protos.vez.v1.GetConfigRequest;
-import dev.vez.protos.vez.v1.ListQueuesRequest;
 import dev.vez.protos.vez.v1.QueueInfo;
-import dev.vez.protos.vez.v1.ReadCheckpointRequest;
 import dev.vez.protos.vez.v1.SetConfigRequest;
 import dev.vez.protos.vez.v1.VezAdminGrpc;
 import java.io.IOException;
@@ -89,22 +86,17 @@ final class BackupCreateCommand extends BrokerCommand {
 
   private void create(BrokerSession session, Backups backups) throws IOException {
     String broker = brokerName(session);
-    Checkpoint checkpoint =
-        session.callForLong(
-            VezAdminGrpc.getCreateCheckpointMethod(),
-            CreateCheckpointRequest.newBuilder().setRecordsVersion(true).build());
-    List<QueueInfo> queues =
-        session
-            .call(VezAdminGrpc.getListQueuesMethod(), ListQueuesRequest.getDefaultInstance())
-            .getQueuesList();
-    Map<CheckpointFile, StoredFile> files = sharedFiles(session, checkpoint, backups);
+    BrokerCheckpoints all = BrokerCheckpoints.create(session);
+    Checkpoint checkpoint = all.first();
+    List<QueueInfo> queues = all.queues();
+    Map<CheckpointFile, StoredFile> files = sharedFiles(all, backups);
     List<CheckpointFile> missing =
-        checkpoint.getFilesList().stream().filter(file -> !files.containsKey(file)).toList();
+        all.files().stream().filter(file -> !files.containsKey(file)).toList();
     try (Progress progress = new Progress(bytesOf(missing), rate * Progress.MIB, terminal())) {
       for (CheckpointFile file : missing) {
         LongFunction<ByteString> parts =
             offset -> {
-              ByteString part = read(session, checkpoint, file, offset);
+              ByteString part = all.read(file, offset);
               progress.add(part.size());
               return part;
             };
@@ -127,8 +119,8 @@ final class BackupCreateCommand extends BrokerCommand {
                             + queue.getRetrying())
                 .sum(),
             checkpoint.getLogIndex(),
-            Map.of(0, checkpoint.getDigest()),
-            checkpoint.getFilesList().stream().map(files::get).toList());
+            all.digests(),
+            all.files().stream().map(files::get).toList());
     backups.complete(backup);
     print(
         checkpoint,
@@ -188,10 +180,9 @@ final class BackupCreateCommand extends BrokerCommand {
   }
 
   /** Returns the files that need not be copied, because earlier backups contain them intact. */
-  private Map<CheckpointFile, StoredFile> sharedFiles(
-      BrokerSession session, Checkpoint checkpoint, Backups backups) {
+  private Map<CheckpointFile, StoredFile> sharedFiles(BrokerCheckpoints all, Backups backups) {
     Map<CheckpointFile, StoredFile> shared = new HashMap<>();
-    for (CheckpointFile file : checkpoint.getFilesList()) {
+    for (CheckpointFile file : all.files()) {
       backups.shared(file).ifPresent(stored -> shared.put(file, stored));
     }
     if (isQuick) {
@@ -209,8 +200,7 @@ final class BackupCreateCommand extends BrokerCommand {
           shared.remove(file);
         }
         progress.add(file.getBytes());
-        // An empty read as a keep-alive: the broker deletes a checkpoint after a few idle minutes.
-        read(session, checkpoint, file, file.getBytes());
+        all.keepAlive();
       }
     }
     return shared;
@@ -224,18 +214,5 @@ final class BackupCreateCommand extends BrokerCommand {
     session.call(
         VezAdminGrpc.getSetConfigMethod(),
         SetConfigRequest.newBuilder().setKey(key).setValue(value).build());
-  }
-
-  private static ByteString read(
-      BrokerSession session, Checkpoint checkpoint, CheckpointFile file, long offset) {
-    return session
-        .call(
-            VezAdminGrpc.getReadCheckpointMethod(),
-            ReadCheckpointRequest.newBuilder()
-                .setId(checkpoint.getId())
-                .setFile(file.getName())
-                .setOffset(offset)
-                .build())
-        .getContent();
   }
 }
