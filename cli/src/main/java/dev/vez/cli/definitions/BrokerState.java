@@ -5,13 +5,16 @@ import dev.vez.cli.definitions.Definitions.Layers;
 import dev.vez.cli.settings.SettingsLists;
 import dev.vez.cli.support.BrokerSession;
 import dev.vez.domain.catalogue.Catalogue;
+import dev.vez.domain.config.NamePatterns;
 import dev.vez.domain.config.Setting;
 import dev.vez.domain.config.Target;
 import dev.vez.engine.catalogue.ConfigView;
 import dev.vez.protos.vez.v1.ApiKey;
 import dev.vez.protos.vez.v1.ConfigEntry;
+import dev.vez.protos.vez.v1.GroupInfo;
 import dev.vez.protos.vez.v1.ListApiKeysRequest;
 import dev.vez.protos.vez.v1.ListConfigRequest;
+import dev.vez.protos.vez.v1.ListGroupsResponse;
 import dev.vez.protos.vez.v1.ListSettingsRequest;
 import dev.vez.protos.vez.v1.SettingsView;
 import dev.vez.protos.vez.v1.VezAdminGrpc;
@@ -27,14 +30,25 @@ import java.util.TreeMap;
  * @param targets all queues including dead-letter queues, and other targets that have settings
  * @param config values of the runtime configuration by key, including settings under Fila's names
  * @param apiKeys API keys except superadmins, who need no permissions; oldest first
+ * @param groups the named Raft groups
  */
 record BrokerState(
     NavigableMap<Target, Layers> targets,
     NavigableMap<String, String> config,
-    List<ApiKey> apiKeys) {
+    List<ApiKey> apiKeys,
+    ListGroupsResponse groups) {
 
   static BrokerState read(BrokerSession session) {
-    return new BrokerState(targets(session), config(session), apiKeys(session));
+    return new BrokerState(targets(session), config(session), apiKeys(session), session.groups());
+  }
+
+  /** Returns the patterns of the groups by name. */
+  NavigableMap<String, NamePatterns> patterns() {
+    NavigableMap<String, NamePatterns> patterns = new TreeMap<>();
+    for (GroupInfo group : groups.getGroupsList()) {
+      patterns.put(group.getName(), new NamePatterns(group.getQueuesList(), group.getLimitsList()));
+    }
+    return patterns;
   }
 
   private static NavigableMap<Target, Layers> targets(BrokerSession session) {
@@ -79,7 +93,7 @@ record BrokerState(
    */
   Definitions definitions() {
     Definitions portable =
-        new Definitions(new TreeMap<>(targets), new TreeMap<>(config), new TreeMap<>());
+        new Definitions(new TreeMap<>(targets), new TreeMap<>(config), new TreeMap<>(), patterns());
     portable.targets().replaceAll(this::withoutLoneBurst);
     portable.targets().keySet().removeIf(this::isCreatedWithAnother);
     apiKeys.forEach(key -> portable.apiKeys().put(key.getName(), key));

@@ -1,6 +1,7 @@
 package dev.vez.cli.definitions;
 
 import dev.vez.cli.auth.Permissions;
+import dev.vez.domain.config.NamePatterns;
 import dev.vez.domain.config.Setting;
 import dev.vez.domain.config.SettingType;
 import dev.vez.domain.config.Settings;
@@ -22,11 +23,13 @@ import org.tomlj.Toml;
  * @param targets all queues, and the tenants and shared limits that have settings
  * @param config values of the runtime configuration by key
  * @param apiKeys API keys by name; only their tenants and permissions count
+ * @param groups patterns of Raft groups by name
  */
 record Definitions(
     NavigableMap<Target, Layers> targets,
     NavigableMap<String, String> config,
-    NavigableMap<String, ApiKey> apiKeys) {
+    NavigableMap<String, ApiKey> apiKeys,
+    NavigableMap<String, NamePatterns> groups) {
 
   static final long VERSION = 1;
 
@@ -44,7 +47,7 @@ record Definitions(
 
   /** Creates empty definitions. */
   Definitions() {
-    this(new TreeMap<>(), new TreeMap<>(), new TreeMap<>());
+    this(new TreeMap<>(), new TreeMap<>(), new TreeMap<>(), new TreeMap<>());
   }
 
   /** Returns the name of a target's table, such as {@code queues.orders.tenants.acme}. */
@@ -60,6 +63,11 @@ record Definitions(
   /** Returns the content of a file with these definitions. */
   String toToml() {
     StringBuilder toml = new StringBuilder(HEADER + "format_version = " + VERSION + "\n");
+    groups.forEach(
+        (name, patterns) -> {
+          toml.append("\n[").append(Toml.joinKeyPath(List.of("groups", name))).append("]\n");
+          toml.append(line("queues", patterns.queues())).append(line("limits", patterns.limits()));
+        });
     targets.forEach(
         (target, layers) -> {
           if (target.kind() == Target.Kind.QUEUE || !layers.declared().isEmpty()) {

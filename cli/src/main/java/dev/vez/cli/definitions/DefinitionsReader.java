@@ -6,6 +6,7 @@ import dev.vez.cli.definitions.Definitions.Layers;
 import dev.vez.cli.support.CommandFailure;
 import dev.vez.cli.support.FileReadFailure;
 import dev.vez.cli.support.TerminalText;
+import dev.vez.domain.config.NamePatterns;
 import dev.vez.domain.config.Setting;
 import dev.vez.domain.config.Settings;
 import dev.vez.domain.config.Suggestions;
@@ -72,7 +73,8 @@ final class DefinitionsReader {
               + (version == null ? "" : ", but is " + version));
       return;
     }
-    requireKnown(List.of(), List.of("format_version", "queues", "limits", "config", "api_keys"));
+    requireKnown(
+        List.of(), List.of("format_version", "queues", "limits", "config", "api_keys", "groups"));
     for (List<String> queue : children(List.of("queues"))) {
       readTarget(queue, Target.ofQueue(queue.getLast()));
       for (List<String> tenant : children(below(queue, "tenants"))) {
@@ -83,6 +85,27 @@ final class DefinitionsReader {
     children(List.of("config"))
         .forEach(path -> definitions.config().put(path.getLast(), string(path)));
     children(List.of("api_keys")).forEach(this::readApiKey);
+    children(List.of("groups")).forEach(this::readGroup);
+  }
+
+  private void readGroup(List<String> table) {
+    requireKnown(table, List.of("queues", "limits"));
+    if (toml.isTable(table)) {
+      NamePatterns patterns =
+          new NamePatterns(patterns(below(table, "queues")), patterns(below(table, "limits")));
+      if (patterns.size() == 0) {
+        problem(table, "must contain queues or limits");
+      }
+      definitions.groups().put(table.getLast(), patterns);
+    }
+  }
+
+  private List<String> patterns(List<String> path) {
+    List<String> patterns = strings(toml.get(path));
+    if (patterns == null && toml.contains(path)) {
+      problem(path, "must be a list of strings");
+    }
+    return patterns == null ? List.of() : patterns;
   }
 
   private void readTarget(List<String> table, Target target) {

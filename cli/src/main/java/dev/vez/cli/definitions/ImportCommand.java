@@ -8,10 +8,13 @@ import dev.vez.cli.support.Confirmation;
 import dev.vez.cli.support.OutputFormat;
 import dev.vez.cli.support.Route;
 import dev.vez.cli.support.TerminalText;
+import dev.vez.domain.config.NamePatterns;
 import dev.vez.engine.admin.ConfigService;
 import dev.vez.engine.admission.RequestValidator;
 import dev.vez.ports.result.Rejection.InvalidArgument;
+import dev.vez.protos.vez.v1.AddGroupPatternsRequest;
 import dev.vez.protos.vez.v1.ApiKey;
+import dev.vez.protos.vez.v1.CreateGroupRequest;
 import dev.vez.protos.vez.v1.Permission;
 import dev.vez.protos.vez.v1.SetConfigRequest;
 import dev.vez.protos.vez.v1.VezAdminGrpc;
@@ -82,7 +85,9 @@ public final class ImportCommand extends BrokerCommand {
     changes.clear(); // Each cell has its own differences.
     remaining.clear();
     BrokerState present = BrokerState.read(session);
-    // First, because scripts read the configuration.
+    // First, because a queue cannot change its group.
+    wanted.groups().forEach((name, patterns) -> compareGroup(session, present, name, patterns));
+    // Before the queues, because scripts read the configuration.
     wanted.config().forEach((key, value) -> compareEntry(session, present, key, value));
     wanted
         .targets()
@@ -110,6 +115,50 @@ public final class ImportCommand extends BrokerCommand {
       changes.forEach(ImportCommand::apply);
       report("Applied the definitions of " + file);
     }
+  }
+
+  private void compareGroup(
+      BrokerSession session, BrokerState present, String name, NamePatterns patterns) {
+    NamePatterns before = present.patterns().getOrDefault(name, NamePatterns.ofQueues());
+    NamePatterns after = before.with(patterns);
+    String table = "groups." + name;
+    boolean isNew = before.size() == 0;
+    long needed = present.patterns().size() + missing(wanted.groups(), present.patterns()).count();
+    compare(
+        table,
+        Stream.of(
+            new Difference(
+                table + ".queues",
+                String.join("\n", before.queues()),
+                String.join("\n", after.queues())),
+            new Difference(
+                table + ".limits",
+                String.join("\n", before.limits()),
+                String.join("\n", after.limits()))),
+        () -> {
+          if (isNew && needed > present.groups().getGroupsMax()) {
+            throw new CommandFailure("raise groups.max to " + needed + " on every node");
+          }
+        },
+        () -> {
+          if (isNew) {
+            session.call(
+                VezAdminGrpc.getCreateGroupMethod(),
+                CreateGroupRequest.newBuilder()
+                    .setName(name)
+                    .addAllQueues(after.queues())
+                    .addAllLimits(after.limits())
+                    .build());
+          } else {
+            session.call(
+                VezAdminGrpc.getAddGroupPatternsMethod(),
+                AddGroupPatternsRequest.newBuilder()
+                    .setName(name)
+                    .addAllQueues(after.queues())
+                    .addAllLimits(after.limits())
+                    .build());
+          }
+        });
   }
 
   private void compareEntry(BrokerSession session, BrokerState present, String key, String value) {
@@ -183,6 +232,7 @@ public final class ImportCommand extends BrokerCommand {
         .forEach(it -> remaining.add(Definitions.tableOf(it)));
     missing(present.config(), wanted.config()).forEach(key -> remaining.add("config." + key));
     missing(present.apiKeys(), wanted.apiKeys()).forEach(name -> remaining.add("api_keys." + name));
+    missing(present.groups(), wanted.groups()).forEach(name -> remaining.add("groups." + name));
     if (!remaining.isEmpty()) {
       note(
           "Note: the file does not contain %s; the broker keeps them"

@@ -36,7 +36,7 @@ record GroupAdminService(NamedGroups groups, GroupStatusReader statuses, int gro
   public CompletionStage<Result<Done>> create(
       String name, NamePatterns patterns, List<Long> nodes) {
     return ifValid(
-        GroupValidator.newName(name)
+        GroupValidator.newName(name, patterns)
             .or(() -> GroupValidator.patterns(patterns))
             .or(
                 () ->

@@ -22,13 +22,20 @@ final class GroupValidator {
 
   private GroupValidator() {}
 
-  /** Checks the name of a group that is to be created. */
-  static Optional<Rejection> newName(String name) {
+  /**
+   * Checks the name of a group that is to be created. {@code queue:NAME} is valid if the group owns
+   * that queue, so that {@code vez import} can recreate it.
+   */
+  static Optional<Rejection> newName(String name, NamePatterns patterns) {
+    boolean isOfQueue =
+        patterns.queues().stream()
+            .anyMatch(
+                queue -> !queue.endsWith("*") && name.equals(GroupId.PER_QUEUE_PREFIX + queue));
     return existingName(name)
         .or(
             () ->
                 unless(
-                    NAME.matcher(name).matches(),
+                    isOfQueue || NAME.matcher(name).matches(),
                     "name",
                     "must be 1 to 64 letters, digits and any of . _ -, beginning with a letter, digit or _"));
   }

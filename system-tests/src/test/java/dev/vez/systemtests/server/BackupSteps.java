@@ -46,6 +46,13 @@ final class BackupSteps {
     return Invocation.of(Stream.of(arguments).map(String::valueOf).toArray(String[]::new));
   }
 
+  /** Runs a command whose arguments contain no blanks. Expects success, and returns the output. */
+  static String runAt(String address, String command) {
+    Invocation run = Invocation.of(("--addr " + address + " " + command).split(" ", -1));
+    assertThat(run.code()).as("%s: %s", command, run.err()).isZero();
+    return run.out();
+  }
+
   static Invocation createBackup(VezServer server, Object target) {
     return vez("--addr", address(server), "backup", "create", target);
   }
