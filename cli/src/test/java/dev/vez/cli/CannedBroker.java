@@ -24,8 +24,11 @@ import dev.vez.protos.vez.v1.GetRekeyProgressRequest;
 import dev.vez.protos.vez.v1.GetStatusRequest;
 import dev.vez.protos.vez.v1.GetStatusResponse;
 import dev.vez.protos.vez.v1.GetVersionRequest;
+import dev.vez.protos.vez.v1.GroupInfo;
 import dev.vez.protos.vez.v1.ListConfigRequest;
 import dev.vez.protos.vez.v1.ListConfigResponse;
+import dev.vez.protos.vez.v1.ListGroupsRequest;
+import dev.vez.protos.vez.v1.ListGroupsResponse;
 import dev.vez.protos.vez.v1.ListLanesRequest;
 import dev.vez.protos.vez.v1.ListLanesResponse;
 import dev.vez.protos.vez.v1.ListQueuesRequest;
@@ -93,6 +96,7 @@ final class CannedBroker implements AutoCloseable {
 
   final List<MessageLite> requests = new CopyOnWriteArrayList<>();
   final Queue<LookupResponse> lookups = new ConcurrentLinkedQueue<>();
+  final List<GroupInfo> groups = new CopyOnWriteArrayList<>();
   final List<String> tokens = new CopyOnWriteArrayList<>();
   final List<Message> deliveries = new CopyOnWriteArrayList<>();
 
@@ -227,6 +231,12 @@ final class CannedBroker implements AutoCloseable {
   }
 
   private final class VezAdmin extends VezAdminGrpc.VezAdminImplBase {
+    @Override
+    public void listGroups(ListGroupsRequest request, StreamObserver<ListGroupsResponse> to) {
+      to.onNext(ListGroupsResponse.newBuilder().addAllGroups(groups).build());
+      to.onCompleted();
+    }
+
     @Override
     public void getVersion(GetVersionRequest request, StreamObserver<Version> to) {
       Version known = version;

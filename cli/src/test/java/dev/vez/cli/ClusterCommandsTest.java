@@ -6,6 +6,7 @@ import dev.vez.app.tls.GeneratedSecret;
 import dev.vez.protos.vez.v1.ClusterGroup;
 import dev.vez.protos.vez.v1.ClusterNode;
 import dev.vez.protos.vez.v1.GetStatusResponse;
+import dev.vez.protos.vez.v1.GroupInfo;
 import dev.vez.protos.vez.v1.GroupReplica;
 import dev.vez.protos.vez.v1.TransferLeadershipRequest;
 import io.grpc.Status;
@@ -133,6 +134,48 @@ final class ClusterCommandsTest {
       assertThat(run.out()).contains("c-1");
       assertThat(run.err()).startsWith("Error: the replicas have diverged: nodes [2] ");
     }
+  }
+
+  @Test
+  void shouldWaitForEveryGroup() {
+    GetStatusResponse.Builder status = synced(9, 9, 9, 9).toBuilder();
+    status.getGroupBuilder().setWantedVoters(3);
+    broker.groups.add(group(1, "level", 5, 5, 5).build());
+    broker.groups.add(group(2, "behind", 70, 70, 40).build());
+    broker.groups.add(group(3, "moving", 5, 5, 5).addLeavingNodes(4).build());
+    broker.groups.add(group(4, "small", 5).build());
+    broker.groups.add(group(5, "lost", 5, 5, 5).setHasLeader(false).clearRaft().build());
+
+    assertThat(notInSync(status.build()).split("; ", -1))
+        .containsExactly(
+            "group behind: node 3 has applied 40 of 70 entries",
+            "group moving: nodes [4] are still leaving",
+            "group small: it has 1 of 3 nodes (is groups.max set on all nodes?)",
+            "group lost: there is no leader");
+    assertThat(vez("cluster", "status").out())
+        .containsPattern("1:70,2:70,3:40 .* behind\n")
+        .contains("Group moving is moving to nodes 1,2,3");
+  }
+
+  @Test
+  void shouldNameTheGroupThatHasDiverged() {
+    broker.clusterStatuses.add(synced(9, 9, 9, 9));
+    assertThat(vez("cluster", "status").out()).doesNotContainIgnoringCase("group");
+    GroupInfo.Builder billing = group(1, "billing", 5, 5, 5);
+    billing.getRaftBuilder().addDivergedNodes(2);
+    broker.groups.add(billing.build());
+
+    assertThat(vez("cluster", "status").err()).contains("nodes [2] of group billing differ");
+  }
+
+  private static GroupInfo.Builder group(int number, String name, long... applied) {
+    ClusterGroup raft = synced(applied[0], applied).getGroup();
+    return GroupInfo.newBuilder()
+        .setNumber(number)
+        .setName(name)
+        .setHasLeader(true)
+        .addAllNodes(raft.getVotersList())
+        .setRaft(raft);
   }
 
   /** Such as a node that was just restarted. */

@@ -1,13 +1,18 @@
 package dev.vez.cli.cluster;
 
+import dev.vez.domain.id.GroupId;
+import dev.vez.domain.record.Placement;
 import dev.vez.ports.consensus.SnapshotCopy;
 import dev.vez.protos.vez.v1.ClusterGroup;
 import dev.vez.protos.vez.v1.ClusterNode;
 import dev.vez.protos.vez.v1.GetStatusResponse;
+import dev.vez.protos.vez.v1.GroupInfo;
 import dev.vez.protos.vez.v1.GroupReplica;
 import dev.vez.protos.vez.v1.SnapshotProgress;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
 
 /**
@@ -17,15 +22,15 @@ import java.util.stream.Stream;
  * <p>The commit index is not a suitable target: it counts the consensus library's internal entries,
  * which no replica applies.
  */
-final class CatchUp {
+public final class CatchUp {
 
-  /** Applied index of the leader when it was first seen; -1 before that. */
-  private long target = -1;
+  /** Applied index of each group's leader when it was first seen, by group number. */
+  private final Map<Integer, Long> targets = new HashMap<>();
 
   private List<String> missing = List.of("no status yet");
 
   /** Evaluates a new status. Returns whether all replicas have caught up. */
-  boolean isComplete(GetStatusResponse status) {
+  public boolean isComplete(GetStatusResponse status, List<GroupInfo> groups) {
     List<String> found = new ArrayList<>();
     for (ClusterNode node : status.getNodesList()) {
       if (!node.getReachable()) {
@@ -36,7 +41,33 @@ final class CatchUp {
         found.add("node " + node.getNodeId() + " is joining");
       }
     }
-    ClusterGroup group = status.getGroup();
+    found.addAll(problems(GroupId.DEFAULT.number(), status.getGroup(), status.getNodesCount()));
+    int nodesMin = Math.min(Placement.DEFAULT_SIZE, status.getGroup().getWantedVoters());
+    for (GroupInfo group : groups) {
+      problems(group, nodesMin)
+          .forEach(problem -> found.add("group " + group.getName() + ": " + problem));
+    }
+    missing = found;
+    return found.isEmpty();
+  }
+
+  private List<String> problems(GroupInfo group, int nodesMin) {
+    if (group.getHasLeader() && group.getLeavingNodesCount() > 0) {
+      return List.of("nodes " + group.getLeavingNodesList() + " are still leaving");
+    }
+    if (group.getNodesCount() < nodesMin) {
+      return List.of(
+          "it has "
+              + group.getNodesCount()
+              + " of "
+              + nodesMin
+              + " nodes (is groups.max set on all nodes?)");
+    }
+    return problems(group.getNumber(), group.getRaft(), group.getNodesCount());
+  }
+
+  private List<String> problems(int number, ClusterGroup group, int nodes) {
+    List<String> found = new ArrayList<>();
     int replicas = group.getVotersCount() + group.getLearnersCount();
     if (group.getLeaderNodeId() == 0) {
       found.add("there is no leader");
@@ -46,12 +77,10 @@ final class CatchUp {
     } else if (group.getVotersCount() < group.getWantedVoters()) {
       found.add(
           "there are " + group.getVotersCount() + " of " + group.getWantedVoters() + " voters");
-    } else if (replicas < status.getNodesCount()) {
-      found.add("there are " + replicas + " of " + status.getNodesCount() + " replicas");
+    } else if (replicas < nodes) {
+      found.add("there are " + replicas + " of " + nodes + " replicas");
     } else {
-      if (target < 0) {
-        target = appliedBy(group.getLeaderNodeId(), group);
-      }
+      long target = targets.computeIfAbsent(number, _ -> appliedBy(group.getLeaderNodeId(), group));
       Stream.concat(group.getVotersList().stream(), group.getLearnersList().stream())
           .filter(node -> appliedBy(node, group) < target)
           .forEach(
@@ -65,8 +94,7 @@ final class CatchUp {
                           + target
                           + " entries"));
     }
-    missing = found;
-    return found.isEmpty();
+    return found;
   }
 
   /** Describes how far a node has copied a snapshot. */
@@ -81,7 +109,7 @@ final class CatchUp {
   }
 
   /** Describes what was missing in the last status. */
-  String missing() {
+  public String missing() {
     return String.join("; ", missing);
   }
 

@@ -5,12 +5,16 @@ import dev.vez.cli.support.Columns;
 import dev.vez.cli.support.CommandFailure;
 import dev.vez.cli.support.Polling;
 import dev.vez.cli.support.Route;
+import dev.vez.domain.id.GroupId;
 import dev.vez.protos.vez.v1.ClusterGroup;
 import dev.vez.protos.vez.v1.ClusterNode;
 import dev.vez.protos.vez.v1.GetStatusResponse;
+import dev.vez.protos.vez.v1.GroupInfo;
 import dev.vez.protos.vez.v1.GroupReplica;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
@@ -62,31 +66,56 @@ final class ClusterStatusCommand extends ClusterSubcommand {
 
   @Override
   protected void run(BrokerSession session) {
-    GetStatusResponse status = waitSeconds > 0 ? awaitSync(session) : status(session);
-    print(status, this::printForPeople);
-    if (hasDiverged(status)) {
+    State state = waitSeconds > 0 ? awaitSync(session) : State.read(session);
+    print(state.status(), _ -> printForPeople(state));
+    if (!state.diverged().isEmpty()) {
       throw new CommandFailure(
-          "the replicas have diverged: nodes %s differ from the others at the same log index; see docs/operations.md#vezreplicasdiverged"
-              .formatted(status.getGroup().getDivergedNodesList()));
+          "the replicas have diverged: %s differ from the others at the same log index; see docs/operations.md#vezreplicasdiverged"
+              .formatted(state.diverged()));
     }
   }
 
-  private static boolean hasDiverged(GetStatusResponse status) {
-    return status.getGroup().getDivergedNodesCount() > 0;
+  private record State(GetStatusResponse status, List<GroupInfo> groups) {
+
+    static State read(BrokerSession session) {
+      return new State(ClusterSubcommand.status(session), session.groups().getGroupsList());
+    }
+
+    /** Returns the Raft state of each group by name, {@code default} first. */
+    Map<String, ClusterGroup> logs() {
+      Map<String, ClusterGroup> logs = new LinkedHashMap<>();
+      logs.put(GroupId.DEFAULT.name(), status.getGroup());
+      groups.forEach(group -> logs.put(group.getName(), group.getRaft()));
+      return logs;
+    }
+
+    /** Names the nodes that have diverged; empty if there are none. */
+    String diverged() {
+      return logs().entrySet().stream()
+          .filter(log -> log.getValue().getDivergedNodesCount() > 0)
+          .map(
+              log ->
+                  "nodes "
+                      + log.getValue().getDivergedNodesList()
+                      + (groups.isEmpty() ? "" : " of group " + log.getKey()))
+          .collect(Collectors.joining(" and "));
+    }
   }
 
   /** Waits until all replicas have caught up or some have diverged, and returns the last status. */
-  private GetStatusResponse awaitSync(BrokerSession session) {
+  private State awaitSync(BrokerSession session) {
     CatchUp catchUp = new CatchUp();
-    List<GetStatusResponse> synced = new ArrayList<>();
+    List<State> synced = new ArrayList<>();
     long passed = TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - startNanos);
     boolean isInSync =
         Polling.until(
             (int) Math.max(0, waitSeconds - passed),
             () -> {
               try {
-                GetStatusResponse status = status(session);
-                return (hasDiverged(status) || catchUp.isComplete(status)) && synced.add(status);
+                State state = State.read(session);
+                return (!state.diverged().isEmpty()
+                        || catchUp.isComplete(state.status(), state.groups()))
+                    && synced.add(state);
               } catch (CommandFailure failure) {
                 if (!BrokerSession.isTemporary(failure)) {
                   throw failure;
@@ -102,7 +131,8 @@ final class ClusterStatusCommand extends ClusterSubcommand {
     return synced.getFirst();
   }
 
-  private void printForPeople(GetStatusResponse status) {
+  private void printForPeople(State state) {
+    GetStatusResponse status = state.status();
     out().println("Cluster: " + status.getClusterId());
     out().println();
     Columns nodes =
@@ -118,26 +148,45 @@ final class ClusterStatusCommand extends ClusterSubcommand {
     }
     nodes.print(out());
     out().println();
-    ClusterGroup group = status.getGroup();
-    Columns log =
-        new Columns(
-            "  ",
-            List.of("LEADER", "TERM", "VOTERS", "LEARNERS", "COMMITTED", "APPLIED", "MACHINE"));
-    log.row(
-        group.getLeaderNodeId() == 0 ? "none" : group.getLeaderNodeId(),
-        group.getTerm(),
-        shown(group.getVotersList()),
-        shown(group.getLearnersList()),
-        group.getCommittedIndex(),
-        applied(group.getReplicasList()),
-        version(group.getReplicasList()));
-    log.print(out());
+    printLogs(state);
     for (ClusterNode node : status.getNodesList()) {
       if (node.hasSnapshotCopy()) {
         out().println();
         out()
             .println(
                 "Node " + node.getNodeId() + " is " + CatchUp.describe(node.getSnapshotCopy()));
+      }
+    }
+  }
+
+  private void printLogs(State state) {
+    List<String> titles =
+        new ArrayList<>(
+            List.of("LEADER", "TERM", "VOTERS", "LEARNERS", "COMMITTED", "APPLIED", "MACHINE"));
+    if (!state.groups().isEmpty()) {
+      titles.add("GROUP");
+    }
+    Columns logs = new Columns("  ", titles);
+    state
+        .logs()
+        .forEach(
+            (name, group) ->
+                logs.row(
+                    group.getLeaderNodeId() == 0 ? "none" : group.getLeaderNodeId(),
+                    group.getTerm(),
+                    Columns.list(group.getVotersList()),
+                    Columns.list(group.getLearnersList()),
+                    group.getCommittedIndex(),
+                    applied(group.getReplicasList()),
+                    version(group.getReplicasList()),
+                    name));
+    logs.print(out());
+    for (GroupInfo group : state.groups()) {
+      if (group.getLeavingNodesCount() > 0) {
+        out()
+            .printf(
+                "%nGroup %s is moving to nodes %s%n",
+                group.getName(), Columns.list(group.getNodesList()));
       }
     }
   }
@@ -168,11 +217,5 @@ final class ClusterStatusCommand extends ClusterSubcommand {
         : replicas.stream()
             .map(each -> each.getNodeId() + ":" + each.getAppliedIndex())
             .collect(Collectors.joining(","));
-  }
-
-  private static String shown(List<Long> nodes) {
-    return nodes.isEmpty()
-        ? "-"
-        : nodes.stream().map(String::valueOf).collect(Collectors.joining(","));
   }
 }

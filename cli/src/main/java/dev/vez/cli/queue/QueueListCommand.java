@@ -4,10 +4,12 @@ import dev.vez.cli.support.BrokerCommand;
 import dev.vez.cli.support.BrokerSession;
 import dev.vez.cli.support.Columns;
 import dev.vez.cli.support.Route;
+import dev.vez.domain.id.GroupId;
 import dev.vez.protos.vez.v1.ListQueuesRequest;
 import dev.vez.protos.vez.v1.ListQueuesResponse;
 import dev.vez.protos.vez.v1.QueueInfo;
 import dev.vez.protos.vez.v1.VezAdminGrpc;
+import java.util.ArrayList;
 import java.util.List;
 import picocli.CommandLine.Command;
 
@@ -31,8 +33,12 @@ final class QueueListCommand extends BrokerCommand {
   }
 
   private void printForPeople(ListQueuesResponse list) {
-    Columns columns =
-        new Columns("", List.of("NAME", "PENDING", "RUNNING", "RETRYING", "SCHEDULED", "WORKERS"));
+    List<String> titles =
+        new ArrayList<>(List.of("NAME", "PENDING", "RUNNING", "RETRYING", "SCHEDULED", "WORKERS"));
+    if (list.getQueuesList().stream().anyMatch(queue -> !queue.getGroup().isEmpty())) {
+      titles.add("GROUP");
+    }
+    Columns columns = new Columns("", titles);
     for (QueueInfo queue : list.getQueuesList()) {
       columns.row(
           queue.getName(),
@@ -40,7 +46,8 @@ final class QueueListCommand extends BrokerCommand {
           queue.getRunning(),
           queue.getRetrying(),
           queue.getScheduled(),
-          queue.getWorkers());
+          queue.getWorkers(),
+          queue.getGroup().isEmpty() ? GroupId.DEFAULT.name() : queue.getGroup());
     }
     columns.print(out(), "No queues found.");
   }

@@ -110,6 +110,7 @@ public final class TopCommand extends BrokerCommand {
   private static void draw(
       GetHealthResponse health, GetOverviewResponse overview, PrintWriter lines) {
     ActivityTexts.print(health.getProblemsList(), lines);
+    ActivityTexts.print(overview.getProblemsList(), lines);
     Columns queues =
         Columns.ofTexts(
             "QUEUE",

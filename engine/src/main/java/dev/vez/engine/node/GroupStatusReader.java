@@ -22,6 +22,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.stream.Stream;
 
 /** Asks the replicas of named groups for their state. Works on any node, even without a leader. */
 record GroupStatusReader(NamedGroups groups, Timers timers) {
@@ -85,8 +86,26 @@ record GroupStatusReader(NamedGroups groups, Timers timers) {
         .orElse(GroupView.UNKNOWN);
   }
 
-  /** Returns the problems of named groups, for the health of the cluster. */
-  CompletionStage<List<Problem>> problems() {
+  /** Adds the problems of named groups to those of the nodes and of {@code default}. */
+  CompletionStage<List<Problem>> withGroupProblems(CompletionStage<List<Problem>> ofNodes) {
+    return ofNodes.thenCombine(
+        problems(),
+        (first, more) -> Stream.concat(first.stream().map(this::narrowed), more.stream()).toList());
+  }
+
+  /** The cluster is not unavailable while any group has a leader. */
+  private Problem narrowed(Problem problem) {
+    return problem.kind() == Problem.Kind.NO_LEADER && groups.hasAnyLeader()
+        ? unavailable(GroupId.DEFAULT)
+        : problem;
+  }
+
+  private static Problem unavailable(GroupId group) {
+    return new Problem(
+        Problem.Kind.GROUP_UNAVAILABLE, true, "Group " + group.name() + " has no leader", 0);
+  }
+
+  private CompletionStage<List<Problem>> problems() {
     return readAll()
         .thenApply(
             all -> {
@@ -94,12 +113,7 @@ record GroupStatusReader(NamedGroups groups, Timers timers) {
               for (Status status : all) {
                 GroupId group = status.group().id();
                 if (!status.hasLeader()) {
-                  problems.add(
-                      new Problem(
-                          Problem.Kind.NO_LEADER,
-                          true,
-                          "Group " + group.name() + " has no leader",
-                          0));
+                  problems.add(unavailable(group));
                 }
                 status
                     .raft()

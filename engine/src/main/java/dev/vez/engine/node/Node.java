@@ -305,11 +305,7 @@ public final class Node {
   }
 
   private CompletionStage<List<Problem>> problems() {
-    return Objects.requireNonNull(cluster)
-        .problems()
-        .thenCombine(
-            groupAdmin.statuses().problems(),
-            (ofNodes, ofGroups) -> Stream.concat(ofNodes.stream(), ofGroups.stream()).toList());
+    return groupAdmin.statuses().withGroupProblems(Objects.requireNonNull(cluster).problems());
   }
 
   /**

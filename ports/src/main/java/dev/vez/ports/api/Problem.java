@@ -30,6 +30,7 @@ public record Problem(
   /** The kinds of problems, the worst first. {@code admin.proto} defines them. */
   public enum Kind {
     NO_LEADER,
+    GROUP_UNAVAILABLE,
     REPLICAS_DIVERGED,
     DISK_NEARLY_FULL,
     NODE_DOWN,

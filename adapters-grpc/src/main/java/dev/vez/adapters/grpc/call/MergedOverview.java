@@ -96,7 +96,7 @@ public final class MergedOverview
         }
         case Reply.Failure<GetOverviewResponse> failed -> {
           page.addProblemsBuilder()
-              .setKind(ProblemKind.PROBLEM_KIND_NO_LEADER)
+              .setKind(ProblemKind.PROBLEM_KIND_GROUP_UNAVAILABLE)
               .setCritical(true)
               .setSummary(
                   "Group "

@@ -16,7 +16,7 @@ const toCluster = () => h('a', { href: '#/cluster' }, 'Show nodes');
 export async function watchHealth() {
   if (!document.hidden && !document.querySelector('.login')) {
     ({ problems = [] } = await health().catch(() => ({}))); // The page reports why calls fail.
-    const linked = problems.find(({ kind }) => /NO_LEADER|NODE_DOWN|REPLICAS_DIVERGED/.test(kind));
+    const linked = problems.find(({ kind }) => /NO_LEADER|GROUP_UNAVAILABLE|NODE_DOWN|REPLICAS_DIVERGED/.test(kind));
     const banner = each =>
       h('p', { class: each.critical && 'critical' }, `${each.summary}.`, each === linked && toCluster());
     update(document.getElementById('health'), problems.map(banner));

@@ -18,8 +18,8 @@ export async function overview({ filter = '', from }) {
   const offset = Math.max(0, parseInt(from) || 0);
   const request = { nameContains: filter, offset, limit: ROWS };
   const response = await read('vez.v1.VezAdmin/GetOverview', request, AGE_MS);
-  const { queues = [], totalQueues = 0 } = response;
-  if (!totalQueues && !filter)
+  const { queues = [], totalQueues = 0, problems = [] } = response;
+  if (!totalQueues && !filter && !problems.length)
     return [title('There are no queues yet', ['Create one: ', h('code', {}, 'vez queue create orders')])];
   const page = (label, start) => [label, '#/' + query({ filter, from: Math.max(0, start) })];
   return [
@@ -32,7 +32,9 @@ export async function overview({ filter = '', from }) {
   ];
 }
 
-function headline({ queues = [], totalQueues = 0, queuesWithProblems = 0 }, filter, offset) {
+function headline({ queues = [], totalQueues = 0, queuesWithProblems = 0, problems = [] }, filter, offset) {
+  if (problems.length)
+    return [marked(problems[0], 'Some queues are unavailable'), problems.map(each => `${each.summary}. `)];
   const all = counted(totalQueues, 'queue') + (filter && ` with “${filter}” in the name`);
   const affected = `${count(queuesWithProblems)} of ${all} ${queuesWithProblems === 1 ? 'has a problem' : 'have problems'}.`;
   if (!queues.length) return ['No matching queues', `There ${totalQueues === 1 ? 'is' : 'are'} ${all}.`];
