@@ -5,12 +5,14 @@ import dev.vez.cli.demo.Demo;
 import dev.vez.cli.demo.DemoCluster;
 import dev.vez.cli.demo.DemoConfig;
 import dev.vez.cli.demo.DemoFolder;
+import dev.vez.cli.demo.GroupsDemo;
 import dev.vez.cli.support.BaseCommand;
 import dev.vez.cli.support.CommandFailure;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.concurrent.CompletionException;
+import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -47,6 +49,11 @@ public final class DemoCommand extends BaseCommand {
       defaultValue = "1")
   private int nodes;
 
+  @Option(
+      names = "--groups",
+      description = "Show instead how queues with their own leaders fail over, on three nodes.")
+  private boolean hasGroups;
+
   @Override
   public Integer call() throws InterruptedException, IOException {
     if (messages < 1) {
@@ -55,11 +62,22 @@ public final class DemoCommand extends BaseCommand {
     if (nodes != 1 && nodes != DemoCluster.NODES) {
       throw usageError("--nodes must be 1 or " + DemoCluster.NODES);
     }
+    if (hasGroups
+        && Stream.of("--nodes", "--messages")
+            .anyMatch(spec().commandLine().getParseResult()::hasMatchedOption)) {
+      throw usageError("--groups cannot be combined with --nodes or --messages");
+    }
     Demo demo = new Demo(messages, out(), isTerminal());
     try (DemoFolder folder = DemoFolder.create()) {
-      if (nodes == 1) {
+      long lost = 0;
+      if (hasGroups) {
+        lost = new GroupsDemo(out()).run(folder.path());
+      } else if (nodes == 1) {
         demo.run(DemoConfig.of(folder.path(), "http.listen_addr=127.0.0.1:0"), SHARING);
-      } else if (demo.runInCluster(folder.path()) > 0) {
+      } else {
+        lost = demo.runInCluster(folder.path());
+      }
+      if (lost > 0) {
         throw new CommandFailure("accepted messages were lost");
       }
       return 0;

@@ -114,7 +114,7 @@ public final class Demo {
    */
   public long runInCluster(Path folder) throws InterruptedException {
     explain();
-    try (DemoCluster cluster = new DemoCluster(folder);
+    try (DemoCluster cluster = new DemoCluster(folder, /* groupsMax= */ 0);
         VezClient client = cluster.start()) {
       showConsole(cluster.httpPort());
       long lost =

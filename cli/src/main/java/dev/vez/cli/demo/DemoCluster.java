@@ -35,12 +35,14 @@ public final class DemoCluster implements AutoCloseable {
   private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
   private final Path folder;
+  private final int groupsMax;
   private final String secret = GeneratedSecret.create();
   private final int[] ports = freePorts();
   private final List<Process> processes = new ArrayList<>();
   private final Thread reaper = new Thread(this::killAll, "end demo nodes");
 
-  DemoCluster(Path folder) {
+  DemoCluster(Path folder, int groupsMax) {
+    this.groupsMax = groupsMax;
     this.folder = folder;
   }
 
@@ -58,7 +60,7 @@ public final class DemoCluster implements AutoCloseable {
       } catch (IOException e) {
         throw new UncheckedIOException("cannot start node " + node, e);
       }
-      addresses.add(new BrokerAddress("127.0.0.1", ports[node - 1]));
+      addresses.add(address(node));
     }
     VezClient client = VezClient.of(addresses, ClientOptions.DEFAULT);
     try {
@@ -79,10 +81,26 @@ public final class DemoCluster implements AutoCloseable {
   String killLeader(VezClient client) {
     long leader = awaitLeader(client, /* besides= */ 0);
     long start = System.nanoTime();
-    processes.get(Math.toIntExact(leader) - 1).toHandle().destroyForcibly();
+    kill(Math.toIntExact(leader));
     long next = awaitLeader(client, leader);
     return "kill -9 of node %d, the leader; node %d took over after %s"
         .formatted(leader, next, DemoTable.seconds(System.nanoTime() - start));
+  }
+
+  /** Sends SIGKILL to a node. */
+  void kill(int node) {
+    processes.get(node - 1).toHandle().destroyForcibly();
+  }
+
+  /** Starts a killed node with its data. */
+  void restart(int node) throws IOException {
+    processes.get(node - 1).onExit().join();
+    processes.set(node - 1, start(node));
+  }
+
+  /** Returns the client address of a node. */
+  BrokerAddress address(int node) {
+    return new BrokerAddress("127.0.0.1", ports[node - 1]);
   }
 
   /** Waits until all nodes are voters, and a node other than the given one is the leader. */
@@ -152,28 +170,32 @@ public final class DemoCluster implements AutoCloseable {
   private String config(int node) {
     String peers = node == 1 ? "" : "peers = [\"127.0.0.1:" + ports[NODES] + "\"]\n";
     return """
-        [server]
-        listen_addr = "127.0.0.1:%d"
+    [server]
+    listen_addr = "127.0.0.1:%d"
 
-        [http]
-        listen_addr = "%s"
+    [http]
+    listen_addr = "%s"
 
-        [cluster]
-        enabled = true
-        node_id = %d
-        bind_addr = "127.0.0.1:%d"
-        secret = "%s"
-        %s
-        [memory]
-        store_bytes = 33554432
-        """
+    [cluster]
+    enabled = true
+    node_id = %d
+    bind_addr = "127.0.0.1:%d"
+    secret = "%s"
+    %s
+    [memory]
+    store_bytes = %d
+    [groups]
+    max = %d
+    """
         .formatted(
             ports[node - 1],
             node == NODES ? "127.0.0.1:" + httpPort() : "",
             node,
             ports[NODES + node - 1],
             secret,
-            peers);
+            peers,
+            (groupsMax == 0 ? 32 : 160) << 20,
+            groupsMax);
   }
 
   /**

@@ -50,6 +50,17 @@ final class ClusterDemoIT {
   }
 
   @Test
+  void shouldFailOverTheQueuesOfAKilledNodeAndLoseNothing() {
+    Invocation run = Invocation.of("demo", "--groups");
+
+    assertThat(run.err()).isEmpty();
+    assertThat(run.out())
+        .containsPattern("node 2 +node [13] +\\d+ ms +[1-9]")
+        .containsPattern("(node [13]) +\\1 +\\d+ ms +[1-9]")
+        .endsWith("caught up in all groups.\nAccepted messages that were lost: 0\n");
+  }
+
+  @Test
   void shouldRefuseOtherNumbersOfNodes() {
     Invocation run = Invocation.of("demo", "--nodes", "2");
 
