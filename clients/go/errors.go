@@ -65,7 +65,7 @@ func (e *Error) Is(target error) bool {
 // Retryable returns whether the request was certainly not executed, and a retry may succeed.
 func (e *Error) Retryable() bool {
 	switch e.Reason {
-	case "NOT_LEADER", "DRAINING", "LIMIT_REACHED":
+	case "NOT_LEADER", "DRAINING", "WRONG_GROUP", "LIMIT_REACHED":
 		return true
 	}
 	return e.Code == codes.Unavailable && e.Reason == ""

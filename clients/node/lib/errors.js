@@ -7,7 +7,7 @@ const { root } = require('./protocol.js');
 const OUTCOME_UNKNOWN = 'OUTCOME_UNKNOWN';
 
 // Reasons for which a retry may succeed. The broker has certainly not executed the request.
-const RETRYABLE = new Set(['NOT_LEADER', 'DRAINING', 'LIMIT_REACHED']);
+const RETRYABLE = new Set(['NOT_LEADER', 'DRAINING', 'WRONG_GROUP', 'LIMIT_REACHED']);
 
 class VezError extends Error {
   constructor(code, message, reason = '', retryAfterMs = undefined) {

@@ -230,7 +230,7 @@ class Outbox {
     this.#lastError = again.length > 0 ? resultAt(batch.indexOf(again[0])) : undefined;
     if (this.#lastError) {
       this.#waiting.unshift(...again);
-      if (this.#stream && ['NOT_LEADER', 'DRAINING'].includes(this.#lastError.reason)) {
+      if (this.#stream && ['NOT_LEADER', 'DRAINING', 'WRONG_GROUP'].includes(this.#lastError.reason)) {
         this.#leave();
       }
       let delay = Math.min(this.#nodes.delayAfter(this.#lastError, this.#backoff), this.#timeoutMs);

@@ -13,7 +13,7 @@ OUTCOME_UNKNOWN = "OUTCOME_UNKNOWN"
 BACKLOG_FULL = "TENANT_BACKLOG_FULL"
 
 # Reasons for which a retry may succeed. The broker has certainly not executed the request.
-_RETRYABLE = {"NOT_LEADER", "DRAINING", "LIMIT_REACHED"}
+_RETRYABLE = {"NOT_LEADER", "DRAINING", "WRONG_GROUP", "LIMIT_REACHED"}
 
 _CODES = {code.value[0]: code.name for code in grpc.StatusCode}
 

@@ -359,7 +359,7 @@ class _Outbox:
         batch = self._next_batch(min(_BATCH_BYTES, stream.message_bytes_max))
         if batch:
             self._finish(batch, self._exchange(stream, batch))
-        if self._obstacle and self._obstacle.reason in ("NOT_LEADER", "DRAINING"):
+        if self._obstacle and self._obstacle.reason in ("NOT_LEADER", "DRAINING", "WRONG_GROUP"):
             nodes.leave(stream.node)
             self._close_stream()
 

@@ -1,14 +1,25 @@
 package dev.vez.client;
 
+import dev.vez.client.QueueGroups.Group;
+import dev.vez.client.QueueGroups.Load;
 import dev.vez.client.UnsentMessages.Outgoing;
 import dev.vez.client.UnsentMessages.Request;
+import dev.vez.protos.vez.v1.FindGroupsRequest;
+import dev.vez.protos.vez.v1.FindGroupsResponse;
 import dev.vez.protos.vez.v1.NewMessage;
+import dev.vez.protos.vez.v1.VezServiceGrpc;
+import io.grpc.CallOptions;
+import io.grpc.ClientCall;
 import io.grpc.ManagedChannel;
+import io.grpc.Metadata;
+import io.grpc.Status;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
@@ -18,7 +29,7 @@ import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
-/** The stream, the buffer and the retries of a {@link Producer} for one cell. Thread-safe. */
+/** The streams, the buffers and the retries of a {@link Producer} for one cell. Thread-safe. */
 final class CellProducer {
 
   /** Maximum time for which the sender thread sleeps. */
@@ -40,8 +51,8 @@ final class CellProducer {
   private static final long STALL_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   /**
-   * If one of several cells has accepted nothing for this time, callers no longer wait for room,
-   * because they also have messages for the other cells. A leader change takes less time.
+   * If one of several cells or groups has accepted nothing for this time, callers no longer wait
+   * for room, because they also have messages for the others. A leader change takes less time.
    */
   private static final long SILENCE_NANOS = TimeUnit.SECONDS.toNanos(3);
 
@@ -65,26 +76,13 @@ final class CellProducer {
 
   // All fields below are guarded by the lock.
   private final UnsentMessages unsent;
-  private final Backoff backoff = new Backoff();
-  private @Nullable PublishStream stream;
-
-  /** When the next stream may be opened. */
-  private long connectNanos = System.nanoTime();
+  private final QueueGroups groups = new QueueGroups();
+  private boolean isLookingUp;
 
   private long overdueCheckNanos = System.nanoTime();
 
-  /** When the broker last answered a message for good, or when the producer was last idle. */
-  private long progressNanos;
-
   private int unanswered;
 
-  /**
-   * The unanswered messages that count towards the limits. Each batch limits its own members, which
-   * would block other messages while they wait for a full backlog.
-   */
-  private int buffered;
-
-  private long bufferedBytes;
   private boolean closing;
 
   /** The number of the last message that {@link #drain} waits for, and how many it still does. */
@@ -100,8 +98,6 @@ final class CellProducer {
 
   /** Threads that are running such tasks. */
   private final Set<Thread> completing = new HashSet<>();
-
-  private @Nullable VezException lastFailure;
 
   CellProducer(
       ManagedChannel channel,
@@ -144,32 +140,35 @@ final class CellProducer {
     long deadlineNanos = System.nanoTime() + timeoutNanos;
     lock.lock();
     try {
-      while (!closing && !hasRoom(bytes)) {
+      while (!closing && !hasRoom(groups.of(queue).load, bytes)) {
+        Group group = groups.of(queue);
         long now = System.nanoTime();
-        long patienceNanos = hasSiblings ? progressNanos + SILENCE_NANOS - now : Long.MAX_VALUE;
+        long patienceNanos =
+            hasSiblings || groups.hasOthers(group)
+                ? group.progressNanos + SILENCE_NANOS - now
+                : Long.MAX_VALUE;
         if (patienceNanos <= 0) {
-          return rejected(queue, named(Failures.stalled(channel)));
+          return rejected(
+              queue,
+              named(
+                  groups.hasOthers(group)
+                      ? Failures.groupStalled(group.lastFailure)
+                      : Failures.stalled(channel)));
         }
         long unused = room.awaitNanos(Math.min(deadlineNanos - now, patienceNanos));
         if (System.nanoTime() - deadlineNanos >= 0) {
-          return rejected(queue, named(Failures.tooLate(options.timeout(), lastFailure)));
+          return rejected(queue, named(tooLate(group)));
         }
       }
       if (closing) {
         return rejected(queue, new IllegalStateException("The producer is closed"));
       }
-      if (unanswered == 0) {
-        progressNanos = System.nanoTime();
-      }
       unanswered++;
-      if (!message.hasBatch()) {
-        buffered++;
-        bufferedBytes += bytes;
-      }
+      groups.count(queue, message, 1);
       CompletionStage<Published> answer =
           unsent.add(queue, message, deliverAt, deadlineNanos).minimalCompletionStage();
       // A single message is sent by this thread, because waking the other one takes longer.
-      if (unanswered > 1 || isSending || stream == null || sendNext(System.nanoTime()) > 0) {
+      if (unanswered > 1 || !sendAtOnce(groups.of(queue))) {
         work.signal();
       }
       return answer;
@@ -193,10 +192,18 @@ final class CellProducer {
     return hasSiblings ? Failures.inCell(cell, failure) : failure;
   }
 
-  private boolean hasRoom(long bytes) {
-    return buffered == 0
-        || (buffered < options.unansweredMessages()
-            && bufferedBytes + bytes <= UNANSWERED_BYTES_MAX);
+  private VezException tooLate(Group group) {
+    return Failures.tooLate(options.timeout(), group.lastFailure);
+  }
+
+  private boolean sendAtOnce(Group group) {
+    return group.stream != null && sendNext(group, System.nanoTime()) == 0;
+  }
+
+  private boolean hasRoom(Load load, long bytes) {
+    return load.buffered == 0
+        || (load.buffered < options.unansweredMessages()
+            && load.bufferedBytes + bytes <= UNANSWERED_BYTES_MAX);
   }
 
   /** Whether the current thread runs a continuation of a message. */
@@ -271,8 +278,10 @@ final class CellProducer {
           long unused = work.awaitNanos(Math.min(SLEEP_NANOS, pauseNanos));
         }
       }
-      if (stream != null) {
-        stream.halfClose();
+      for (Group group : groups.all()) {
+        if (group.stream != null) {
+          group.stream.halfClose();
+        }
       }
     } catch (InterruptedException e) {
       throw new IllegalStateException("The producer thread was interrupted", e);
@@ -288,21 +297,36 @@ final class CellProducer {
    * @return how many nanoseconds to wait if nothing can be sent now, otherwise 0
    */
   private long sendNext(long now) {
-    PublishStream current = stream;
-    if (isSending || (current == null && unsent.isEmpty())) {
+    List<String> unresolved = isLookingUp ? List.of() : groups.unresolved();
+    if (!unresolved.isEmpty()) {
+      isLookingUp = true;
+      outsideLock(() -> lookUp(unresolved));
+      return 0;
+    }
+    long pauseNanos = SLEEP_NANOS;
+    for (int left = groups.size(); left > 0 && pauseNanos > 0; left--) {
+      pauseNanos = Math.min(pauseNanos, sendNext(groups.next(), now));
+    }
+    return pauseNanos;
+  }
+
+  private long sendNext(Group group, long now) {
+    PublishStream current = group.stream;
+    if (isSending || group.load.unanswered == 0) {
       return SLEEP_NANOS;
     }
     if (current == null) {
-      if (now - connectNanos < 0) {
-        return connectNanos - now;
+      if (now - group.connectNanos < 0) {
+        return group.connectNanos - now;
       }
-      PublishStream opened = new PublishStream(this, channel);
-      stream = opened;
+      PublishStream opened = new PublishStream(this, group, channel);
+      group.stream = opened;
       outsideLock(opened::start);
       return 0;
     }
     long bytesMax = current.messageBytesMax();
-    Request batch = bytesMax == 0 ? null : unsent.next(now, bytesMax);
+    Request batch =
+        bytesMax == 0 ? null : unsent.next(now, bytesMax, queue -> groups.belongs(queue, group));
     if (batch == null) {
       return unsent.nanosToNext(now);
     }
@@ -318,7 +342,7 @@ final class CellProducer {
       complete();
     } else if (unsent.isTooLate(batch)) {
       unsent.answered(batch, List.of(), Duration.ZERO);
-      VezException failure = Failures.tooLate(options.timeout(), lastFailure);
+      VezException failure = tooLate(group);
       batch.messages().forEach(each -> fail(each, failure));
       complete();
     } else {
@@ -336,16 +360,52 @@ final class CellProducer {
     return 0;
   }
 
+  private void lookUp(List<String> queues) {
+    List<String> names = new ArrayList<>();
+    var call =
+        channel.newCall(
+            VezServiceGrpc.getFindGroupsMethod(),
+            CallOptions.DEFAULT.withDeadlineAfter(PATIENCE_NANOS, TimeUnit.NANOSECONDS));
+    call.start(
+        new ClientCall.Listener<>() {
+          @Override
+          public void onMessage(FindGroupsResponse response) {
+            names.addAll(response.getGroupsList());
+          }
+
+          @Override
+          public void onClose(Status status, Metadata trailers) {
+            locked(
+                () -> {
+                  isLookingUp = false;
+                  groups.resolve(queues, names);
+                  room.signalAll();
+                });
+          }
+        },
+        new Metadata());
+    call.request(1);
+    call.sendMessage(FindGroupsRequest.newBuilder().addAllQueues(queues).build());
+    call.halfClose();
+  }
+
   private void giveUpOverdue(long now) {
-    List<Outgoing> overdue = unsent.takeOverdue(now);
-    if (!overdue.isEmpty()) {
-      VezException failure = Failures.tooLate(options.timeout(), lastFailure);
-      VezException ofMember =
-          lastFailure != null && lastFailure.reason().equals(Failures.BACKLOG_FULL)
-              ? lastFailure
-              : failure;
-      overdue.forEach(each -> fail(each, each.isMember() ? ofMember : failure));
+    Map<Group, VezException> failures = new HashMap<>();
+    for (Outgoing message : unsent.takeOverdue(now)) {
+      Group group = groups.of(message.queue());
+      VezException last = group.lastFailure;
+      fail(
+          message,
+          message.isMember() && last != null && last.reason().equals(Failures.BACKLOG_FULL)
+              ? last
+              : failures.computeIfAbsent(group, this::tooLate));
     }
+    complete();
+    groups.all().forEach(group -> checkStream(group, now));
+  }
+
+  private void checkStream(Group group, long now) {
+    PublishStream stream = group.stream;
     List<Outgoing> silent = stream == null ? List.of() : stream.takeOverdue(now);
     if (!silent.isEmpty()) {
       VezException failure =
@@ -353,11 +413,12 @@ final class CellProducer {
       silent.forEach(each -> fail(each, failure));
     }
     complete();
-    PublishStream current = stream;
+    PublishStream current = group.stream;
+    boolean isUnused = groups.removeIfUnused(group);
     long patienceNanos = timeoutNanos + PATIENCE_NANOS;
-    if (current != null && current.isSilentSince(now - patienceNanos)) {
-      stream = null;
-      outsideLock(() -> current.cancel("no response in time"));
+    if (current != null && (isUnused || current.isSilentSince(now - patienceNanos))) {
+      group.stream = null;
+      outsideLock(() -> current.cancel(isUnused ? "no longer needed" : "no response in time"));
     }
   }
 
@@ -380,6 +441,11 @@ final class CellProducer {
   /** Runs a task as soon as the lock is released. */
   void whenUnlocked(Runnable task) {
     completions.add(task);
+  }
+
+  /** Notes that the broker has Raft groups. */
+  void useGroups() {
+    groups.enable();
   }
 
   /** Ends a message that is accepted. */
@@ -409,10 +475,7 @@ final class CellProducer {
   private void answer(Outgoing message, Runnable completion) {
     unanswered--;
     draining -= message.number() <= drainNumber ? 1 : 0;
-    if (!message.isMember()) {
-      buffered--;
-      bufferedBytes -= message.bytes();
-    }
+    groups.count(message.queue(), message.message(), -1);
     completions.add(completion);
   }
 
@@ -425,9 +488,10 @@ final class CellProducer {
    */
   void answered(
       Request batch, List<Outgoing> again, Duration delay, @Nullable VezException failure) {
-    lastFailure = failure == null ? lastFailure : failure;
+    Group group = groups.of(batch.queue());
+    group.lastFailure = failure == null ? group.lastFailure : failure;
     if (again.size() < batch.messages().size()) {
-      progressNanos = System.nanoTime();
+      group.progressNanos = System.nanoTime();
     }
     if (failure != null && failure.reason().equals(Failures.BACKLOG_FULL)) {
       unsent.answered(batch, again, unsent.backlogDelay(batch, again, delay));
@@ -448,17 +512,19 @@ final class CellProducer {
    * @param isFinal whether another stream would fail for the same reason
    */
   void ended(PublishStream over, VezException failure, boolean isFinal) {
-    if (stream == over) {
-      stream = null;
+    Group group = over.group();
+    if (group.stream == over) {
+      group.stream = null;
     }
-    lastFailure = failure;
+    groups.invalidate(group);
+    group.lastFailure = failure;
     if (over.hasAnswered()) {
-      backoff.reset();
+      group.backoff.reset();
     }
-    connectNanos = System.nanoTime() + backoff.next();
+    group.connectNanos = System.nanoTime() + group.backoff.next();
     if (isFinal) {
       unsent.takeAll().forEach(each -> fail(each, failure));
-    } else if (backoff.hasPeaked()) {
+    } else if (group.backoff.hasPeaked()) {
       Warnings.unavailable(failure);
     }
   }

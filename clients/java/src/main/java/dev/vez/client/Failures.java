@@ -20,6 +20,7 @@ import org.jspecify.annotations.Nullable;
 final class Failures {
 
   static final String NOT_LEADER = "NOT_LEADER";
+  static final String WRONG_GROUP = "WRONG_GROUP";
   static final String BACKLOG_FULL = "TENANT_BACKLOG_FULL";
   static final String OUTCOME_UNKNOWN = "OUTCOME_UNKNOWN";
 
@@ -33,7 +34,7 @@ final class Failures {
   /** Whether the request was certainly not executed and a retry may succeed. */
   static boolean isRetryable(String reason) {
     return switch (reason) {
-      case NOT_LEADER, "DRAINING", "LIMIT_REACHED" -> true;
+      case NOT_LEADER, WRONG_GROUP, "DRAINING", "LIMIT_REACHED" -> true;
       default -> false;
     };
   }
@@ -144,6 +145,16 @@ final class Failures {
         "not sent: the cell at %s is not responding and its buffer is full"
             .formatted(channel.authority());
     return of(Status.Code.UNAVAILABLE, text, "", null);
+  }
+
+  /** The same for an unresponsive Raft group. */
+  static VezException groupStalled(@Nullable VezException last) {
+    return of(
+        Status.Code.UNAVAILABLE,
+        "not sent: the queue's group accepts no messages and its buffer is full"
+            + (last == null ? "" : ": " + last.getMessage()),
+        "",
+        last);
   }
 
   /** Returns the same failure with the name of its cell, unless that is empty. */

@@ -221,6 +221,11 @@ final class FirstToAnswer extends LoadBalancer {
 
         @Override
         public void inboundHeaders(Metadata response) {
+          isOpen = !response.containsKey(PublishStream.GROUPS);
+        }
+
+        @Override
+        public void inboundMessage(int number) {
           isOpen = true;
         }
 

@@ -31,7 +31,8 @@ import java.util.concurrent.CompletionStage;
  *
  * <p>With several {@link Cells}, each cell has its own stream and its own limit on unanswered
  * messages. If a cell has reached this limit and has accepted nothing for 3 seconds, its messages
- * fail at once with {@code UNAVAILABLE}, so that they do not hold up messages for other cells.
+ * fail at once with {@code UNAVAILABLE}, so that they do not hold up messages for other cells. The
+ * same holds for the Raft groups of a broker.
  *
  * <p>A message that the broker cannot accept does not affect other messages. The broker states its
  * size limit ({@code server.max_message_bytes}) when the stream opens, and the producer does not

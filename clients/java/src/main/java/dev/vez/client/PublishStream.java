@@ -32,6 +32,13 @@ final class PublishStream extends ClientCall.Listener<PublishResponse> {
   static final Metadata.Key<String> MESSAGE_BYTES_MAX =
       Metadata.Key.of("vez-max-message-bytes", Metadata.ASCII_STRING_MARSHALLER);
 
+  /** Response header of a broker with Raft groups, which sends it before it has found a leader. */
+  static final Metadata.Key<String> GROUPS =
+      Metadata.Key.of("vez-groups", Metadata.ASCII_STRING_MARSHALLER);
+
+  /** Maximum number of unanswered batches of all queues. */
+  private static final int BATCHES_IN_FLIGHT_MAX = 256;
+
   /**
    * Delay before a rejected message is sent again, for example while the cluster elects a leader.
    * Without a delay, producers would send it thousands of times per second to nodes that are busy
@@ -52,6 +59,7 @@ final class PublishStream extends ClientCall.Listener<PublishResponse> {
       Set.of(Status.Code.UNAUTHENTICATED, Status.Code.PERMISSION_DENIED, Status.Code.UNIMPLEMENTED);
 
   private final CellProducer producer;
+  private final QueueGroups.Group group;
   private final ManagedChannel channel;
   private final ClientCall<PublishRequest, PublishResponse> call;
 
@@ -65,7 +73,11 @@ final class PublishStream extends ClientCall.Listener<PublishResponse> {
   private long messageBytesMax;
   private boolean hasAnswered;
 
-  PublishStream(CellProducer producer, ManagedChannel channel) {
+  /** Whether a queue has changed its group, so that the stream may belong to the wrong one. */
+  private boolean isMisrouted;
+
+  PublishStream(CellProducer producer, QueueGroups.Group group, ManagedChannel channel) {
+    this.group = group;
     this.producer = producer;
     this.channel = channel;
     this.call = channel.newCall(VezServiceGrpc.getPublishMethod(), CallOptions.DEFAULT);
@@ -87,9 +99,13 @@ final class PublishStream extends ClientCall.Listener<PublishResponse> {
     call.request(Integer.MAX_VALUE);
   }
 
-  /** Maximum size of a message in bytes; 0 until the stream is open. */
+  QueueGroups.Group group() {
+    return group;
+  }
+
+  /** Maximum size of a message in bytes; 0 while the stream accepts no batch. */
   long messageBytesMax() {
-    return messageBytesMax;
+    return isMisrouted || awaiting.size() >= BATCHES_IN_FLIGHT_MAX ? 0 : messageBytesMax;
   }
 
   /** Adds a batch to those that the server must answer. It must be sent next. */
@@ -150,7 +166,13 @@ final class PublishStream extends ClientCall.Listener<PublishResponse> {
   /** The server sends its headers first, before it reads any request. */
   @Override
   public void onHeaders(Metadata headers) {
-    producer.locked(() -> messageBytesMax = bytesMax(headers));
+    producer.locked(
+        () -> {
+          messageBytesMax = bytesMax(headers);
+          if (headers.containsKey(GROUPS)) {
+            producer.useGroups();
+          }
+        });
   }
 
   @Override
@@ -229,6 +251,10 @@ final class PublishStream extends ClientCall.Listener<PublishResponse> {
     }
     delay = delay.compareTo(RETRY_DELAY_MAX) < 0 ? delay : RETRY_DELAY_MAX;
     producer.answered(batch, again, again.isEmpty() ? Duration.ZERO : delay, last);
+    isMisrouted |= response.getFailure().getReason().equals(Failures.WRONG_GROUP);
+    if (isMisrouted && awaiting.isEmpty()) {
+      producer.whenUnlocked(() -> cancel("a queue has changed its group"));
+    }
     if (last != null
         && last.reason().equals(Failures.NOT_LEADER)
         && System.nanoTime() - batch.sentNanos() >= LEADERLESS_NANOS) {

@@ -30,9 +30,6 @@ final class UnsentMessages {
 
   private static final int BATCH_BYTES = 256 << 10;
 
-  /** Maximum number of unanswered batches of all queues. */
-  private static final int BATCHES_IN_FLIGHT_MAX = 256;
-
   private static final Duration BACKLOG_DELAY_MIN = Duration.ofMillis(50);
 
   /** The broker remembers a retry key for at most this time. */
@@ -149,7 +146,6 @@ final class UnsentMessages {
   private final Map<Destination, OfQueue> queues = new LinkedHashMap<>();
 
   private long lastNumber;
-  private int batchesInFlight;
 
   UnsentMessages(ProducerOptions options, LongSupplier wallMillis) {
     this.batchesMax = options.batchesInFlight();
@@ -189,17 +185,15 @@ final class UnsentMessages {
    * Removes the messages of the next batch. Returns null if nothing can be sent now.
    *
    * @param bytesMax maximum size of a batch. A larger message is in a batch of its own.
+   * @param isWanted selects queues by name
    */
-  @Nullable Request next(long now, long bytesMax) {
-    if (batchesInFlight >= BATCHES_IN_FLIGHT_MAX) {
-      return null;
-    }
+  @Nullable Request next(long now, long bytesMax, Predicate<String> isWanted) {
     for (Map.Entry<Destination, OfQueue> each : queues.entrySet()) {
       Destination to = each.getKey();
       OfQueue queue = each.getValue();
-      if (queue.maySend(now, to.followUp().isEmpty() ? batchesMax : 1)) {
+      if (queue.maySend(now, to.followUp().isEmpty() ? batchesMax : 1)
+          && isWanted.test(to.queue())) {
         queue.batchesInFlight++;
-        batchesInFlight++;
         queues.remove(to);
         queues.put(to, queue); // Other queues are next.
         List<Outgoing> taken = take(queue.messages, Math.min(BATCH_BYTES, bytesMax));
@@ -265,7 +259,6 @@ final class UnsentMessages {
    *     be rejected too
    */
   void answered(Request batch, List<Outgoing> again, Duration delay) {
-    batchesInFlight--;
     OfQueue queue = Objects.requireNonNull(queues.get(Destination.of(batch)));
     queue.batchesInFlight--;
     queue.messages.addAll(again);

@@ -157,6 +157,30 @@ final class SeveralNodesTest {
     }
   }
 
+  /** A node with Raft groups sends its headers before it looks for a leader. */
+  @Test
+  void shouldLeaveANodeThatFindsNoLeaderOfAGroup() throws IOException {
+    try (StreamingBroker cutOff = new StreamingBroker();
+        StreamingBroker healthy = new StreamingBroker()) {
+      cutOff.groups.put("q", "");
+      healthy.groups.put("q", "");
+      cutOff.onBatch =
+          _ -> {
+            cutOff.endPublishing(StreamingBroker.status(Status.Code.UNAVAILABLE, "NOT_LEADER"));
+            return null;
+          };
+      String addresses =
+          "127.0.0.1:%d,127.0.0.1:%d"
+              .formatted(serve(cutOff.service()).getPort(), serve(healthy.service()).getPort());
+      while (cutOff.batches.isEmpty()) {
+        try (VezClient client = client(addresses)) {
+          client.publish(Message.of("q", ""));
+        }
+      }
+      assertThat(healthy.batches).isNotEmpty();
+    }
+  }
+
   /**
    * Starts a node that answers each message with its own name, or with NOT_LEADER if it has none.
    */

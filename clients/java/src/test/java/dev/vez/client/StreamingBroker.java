@@ -8,6 +8,8 @@ import dev.vez.protos.vez.v1.CloseBatchResponse;
 import dev.vez.protos.vez.v1.Delivery;
 import dev.vez.protos.vez.v1.Done;
 import dev.vez.protos.vez.v1.Failure;
+import dev.vez.protos.vez.v1.FindGroupsRequest;
+import dev.vez.protos.vez.v1.FindGroupsResponse;
 import dev.vez.protos.vez.v1.Message;
 import dev.vez.protos.vez.v1.Nack;
 import dev.vez.protos.vez.v1.PublishRequest;
@@ -42,9 +44,11 @@ import java.io.UncheckedIOException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.UUID;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -67,6 +71,9 @@ final class StreamingBroker extends VezServiceGrpc.VezServiceImplBase implements
 
   /** Selects requests that break their publishing stream without an answer. */
   volatile Predicate<PublishRequest> isBreaking = _ -> false;
+
+  /** The Raft groups of all queues; empty if groups are not enabled. */
+  final Map<String, String> groups = new ConcurrentHashMap<>();
 
   /** Size limit in the response headers. */
   volatile int maxMessageBytes = 4 << 20;
@@ -159,6 +166,9 @@ final class StreamingBroker extends VezServiceGrpc.VezServiceImplBase implements
       }
       Metadata response = new Metadata();
       response.put(PublishStream.MESSAGE_BYTES_MAX, Integer.toString(maxMessageBytes));
+      if (!groups.isEmpty()) {
+        response.put(PublishStream.GROUPS, "true");
+      }
       call.sendHeaders(response);
       return next.startCall(
           new ForwardingServerCall.SimpleForwardingServerCall<>(call) {
@@ -235,6 +245,15 @@ final class StreamingBroker extends VezServiceGrpc.VezServiceImplBase implements
         responses.onCompleted();
       }
     };
+  }
+
+  @Override
+  public void findGroups(FindGroupsRequest request, StreamObserver<FindGroupsResponse> response) {
+    response.onNext(
+        FindGroupsResponse.newBuilder()
+            .addAllGroups(request.getQueuesList().stream().map(groups::get).toList())
+            .build());
+    response.onCompleted();
   }
 
   @Override

@@ -57,7 +57,7 @@ final class UnsentMessagesTest {
   }
 
   private Request next() {
-    return Objects.requireNonNull(unsent.next(System.nanoTime(), Long.MAX_VALUE));
+    return Objects.requireNonNull(unsent.next(System.nanoTime(), Long.MAX_VALUE, _ -> true));
   }
 
   private static RetryKey retry(Request batch) {

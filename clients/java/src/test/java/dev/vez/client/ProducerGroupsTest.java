@@ -1,0 +1,60 @@
+package dev.vez.client;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.vez.protos.vez.v1.Failure;
+import io.grpc.Status;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/** A producer whose broker has Raft groups. */
+@Timeout(60)
+final class ProducerGroupsTest {
+
+  private final StreamingBroker broker = new StreamingBroker();
+  private final VezClient client = broker.client();
+
+  @AfterEach
+  void stop() {
+    client.close();
+    broker.close();
+  }
+
+  @Test
+  void shouldShareAStreamAmongTheQueuesOfAGroup() {
+    broker.groups.putAll(Map.of("a", "", "b", "billing", "c", "billing"));
+
+    List.of("a", "b", "c", "a").forEach(queue -> client.publish(Message.of(queue, "")));
+
+    assertThat(broker.publishStreams).hasValue(2);
+  }
+
+  @Test
+  void shouldPublishToOtherGroupsWhileTheBufferOfOneIsFull() {
+    broker.groups.putAll(Map.of("lost", "", "a", "billing"));
+    broker.onBatch =
+        request ->
+            request.getQueue().equals("lost")
+                ? StreamingBroker.failed(
+                    request,
+                    Failure.newBuilder()
+                        .setCode(Status.Code.UNAVAILABLE.value())
+                        .setReason("DRAINING"))
+                : StreamingBroker.accepted(request);
+    try (Producer producer = client.producer(ProducerOptions.DEFAULT.withUnanswered(1))) {
+      var waiting = producer.send(Message.of("lost", "")).toCompletableFuture();
+
+      producer.publish(Message.of("a", ""));
+
+      assertThatThrownBy(() -> producer.publish(Message.of("lost", "")))
+          .hasMessageContaining("group accepts no messages");
+      assertThat(waiting).isNotDone();
+      broker.onBatch = StreamingBroker::accepted;
+      waiting.join();
+    }
+  }
+}
