@@ -144,6 +144,10 @@ final class GroupRouter implements CallRouter {
       return ofDefault.call(() -> here.apply(group), there);
     }
     LeaderRouter router = routerOf(group);
+    if (router.isLost() && !catalogue.directory().groups().isEmpty()) {
+      // Held calls use their client's memory quota, which its calls for other groups need.
+      return Result.completed(new Rejection.GroupUnavailable(group.name()));
+    }
     BooleanSupplier belongsHere = () -> group.equals(groupOf(route));
     return router
         .callWhile(belongsHere, () -> here.apply(group), there)
@@ -155,6 +159,7 @@ final class GroupRouter implements CallRouter {
               if (!belongsHere.getAsBoolean()) {
                 return call(route, here, there);
               }
+              router.waitedInVain();
               return group.isDefault()
                   ? CompletableFuture.completedFuture(result)
                   : Result.<T>completed(new Rejection.GroupUnavailable(group.name()));

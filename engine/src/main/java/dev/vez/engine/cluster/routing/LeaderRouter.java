@@ -28,6 +28,7 @@ public final class LeaderRouter {
   private final LeaderDirectory leaders;
   private final CallsAwaitingLeader callsAwaitingLeader;
   private final OutstandingCallTracker outstandingCalls;
+  private volatile boolean isLost;
 
   /**
    * @param executor runs calls that have waited for a leader
@@ -100,8 +101,19 @@ public final class LeaderRouter {
     return outstandingCalls.track(leader.nodeId(), action);
   }
 
+  /** Notes that a call has waited for a leader in vain. */
+  public void waitedInVain() {
+    isLost = leaders.known() == LeaderDirectory.NOBODY;
+  }
+
+  /** Whether there has been no leader for longer than an election takes. */
+  public boolean isLost() {
+    return isLost && leaders.known() == LeaderDirectory.NOBODY;
+  }
+
   /** Retries the held calls, and soon abandons those that are open at an earlier leader. */
   public void leaderKnown() {
+    isLost = false;
     callsAwaitingLeader.release();
     outstandingCalls.leaderKnown();
   }
