@@ -104,6 +104,18 @@ final class ClientFailuresIT extends SharedBroker {
     }
   }
 
+  @ParameterizedTest
+  @EnumSource
+  void shouldOpenAnotherStreamIfAQueueHasChangedItsGroup(Language language) throws Exception {
+    try (RejectingBroker rejecting = new RejectingBroker("none");
+        ClientDriver driver = start(language, Map.of("VEZ_ADDR", address(rejecting.port())))) {
+      rejecting.misroutesNextStream.set(true);
+
+      assertThat(driver.publish("batch", "q", Map.of(), List.of("a", "b"))).isEmpty();
+      assertThat(rejecting.misroutesNextStream).isFalse();
+    }
+  }
+
   /** Otherwise, the broker would take the message for another one of the first attempt. */
   @ParameterizedTest
   @EnumSource

@@ -19,6 +19,7 @@ import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicBoolean;
 
 /** Accepts all messages, except for the first attempt of one. */
 final class RejectingBroker implements AutoCloseable {
@@ -28,6 +29,17 @@ final class RejectingBroker implements AutoCloseable {
           .setCode(Status.Code.RESOURCE_EXHAUSTED.value())
           .setReason("LIMIT_REACHED")
           .build();
+
+  private static final PublishResponse WRONG_GROUP =
+      PublishResponse.newBuilder()
+          .setFailure(
+              Failure.newBuilder()
+                  .setCode(Status.Code.UNAVAILABLE.value())
+                  .setReason("WRONG_GROUP"))
+          .build();
+
+  /** Whether the next stream rejects all its requests with WRONG_GROUP. */
+  final AtomicBoolean misroutesNextStream = new AtomicBoolean();
 
   private final List<PublishRequest> attempts = new CopyOnWriteArrayList<>();
   private final String rejected;
@@ -62,12 +74,13 @@ final class RejectingBroker implements AutoCloseable {
     Metadata headers = new Metadata();
     headers.put(
         Metadata.Key.of("vez-max-message-bytes", Metadata.ASCII_STRING_MARSHALLER), "1000000");
+    boolean isMisrouted = misroutesNextStream.getAndSet(false);
     call.sendHeaders(headers);
     call.request(Integer.MAX_VALUE);
     return new ServerCall.Listener<>() {
       @Override
       public void onMessage(PublishRequest request) {
-        call.sendMessage(answer(request));
+        call.sendMessage(isMisrouted ? WRONG_GROUP : answer(request));
       }
 
       @Override

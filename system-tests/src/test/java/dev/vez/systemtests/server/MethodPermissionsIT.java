@@ -33,28 +33,34 @@ import dev.vez.protos.fila.v1.RedriveRequest;
 import dev.vez.protos.fila.v1.RevokeApiKeyRequest;
 import dev.vez.protos.fila.v1.SetAclRequest;
 import dev.vez.protos.fila.v1.SetConfigRequest;
+import dev.vez.protos.vez.v1.AddGroupPatternsRequest;
 import dev.vez.protos.vez.v1.BatchRef;
 import dev.vez.protos.vez.v1.CancelAllRequest;
 import dev.vez.protos.vez.v1.CancelRequest;
 import dev.vez.protos.vez.v1.CloseBatchRequest;
 import dev.vez.protos.vez.v1.ClusterAdminGrpc;
 import dev.vez.protos.vez.v1.CreateCheckpointRequest;
+import dev.vez.protos.vez.v1.CreateGroupRequest;
 import dev.vez.protos.vez.v1.DeclareRequest;
+import dev.vez.protos.vez.v1.DeleteGroupRequest;
 import dev.vez.protos.vez.v1.DescribeQueuesRequest;
 import dev.vez.protos.vez.v1.DescribeSettingsRequest;
 import dev.vez.protos.vez.v1.DisableAuthenticationRequest;
 import dev.vez.protos.vez.v1.ExplainRequest;
 import dev.vez.protos.vez.v1.Failure;
+import dev.vez.protos.vez.v1.FindGroupsRequest;
 import dev.vez.protos.vez.v1.GetHealthRequest;
 import dev.vez.protos.vez.v1.GetOverviewRequest;
 import dev.vez.protos.vez.v1.GetRekeyProgressRequest;
 import dev.vez.protos.vez.v1.GetStatusRequest;
 import dev.vez.protos.vez.v1.GetVersionRequest;
+import dev.vez.protos.vez.v1.ListGroupsRequest;
 import dev.vez.protos.vez.v1.ListLanesRequest;
 import dev.vez.protos.vez.v1.ListSettingsRequest;
 import dev.vez.protos.vez.v1.ListSharedLimitsRequest;
 import dev.vez.protos.vez.v1.LookupRequest;
 import dev.vez.protos.vez.v1.MessageRequest;
+import dev.vez.protos.vez.v1.MoveGroupRequest;
 import dev.vez.protos.vez.v1.NewMessage;
 import dev.vez.protos.vez.v1.OverrideRequest;
 import dev.vez.protos.vez.v1.PauseRequest;
@@ -559,6 +565,34 @@ final class MethodPermissionsIT {
             VezAdminGrpc.getGetVersionMethod(),
             Needs.ANY_KEY,
             GetVersionRequest.getDefaultInstance()),
+        row(
+            VezAdminGrpc.getCreateGroupMethod(),
+            Needs.GLOBAL_ADMIN,
+            CreateGroupRequest.getDefaultInstance(),
+            Status.Code.INVALID_ARGUMENT),
+        row(
+            VezAdminGrpc.getAddGroupPatternsMethod(),
+            Needs.GLOBAL_ADMIN,
+            AddGroupPatternsRequest.getDefaultInstance(),
+            Status.Code.INVALID_ARGUMENT),
+        row(
+            VezAdminGrpc.getMoveGroupMethod(),
+            Needs.GLOBAL_ADMIN,
+            MoveGroupRequest.getDefaultInstance(),
+            Status.Code.INVALID_ARGUMENT),
+        row(
+            VezAdminGrpc.getDeleteGroupMethod(),
+            Needs.GLOBAL_ADMIN,
+            DeleteGroupRequest.newBuilder().setName("none").build(),
+            Status.Code.NOT_FOUND),
+        row(
+            VezAdminGrpc.getListGroupsMethod(),
+            Needs.GLOBAL_VIEWER,
+            ListGroupsRequest.getDefaultInstance()),
+        row(
+            VezServiceGrpc.getFindGroupsMethod(),
+            Needs.ANY_KEY,
+            FindGroupsRequest.getDefaultInstance()),
         row(HealthGrpc.getCheckMethod(), Needs.NOTHING, HealthCheckRequest.getDefaultInstance()),
         row(HealthGrpc.getWatchMethod(), Needs.NOTHING, HealthCheckRequest.getDefaultInstance()),
         row(

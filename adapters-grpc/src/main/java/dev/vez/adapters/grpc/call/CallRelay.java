@@ -25,6 +25,7 @@ import io.grpc.Status;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -65,10 +66,26 @@ public final class CallRelay {
     return router;
   }
 
-  /** Returns the route that the relaying node has chosen. */
-  static Route routeIn(Metadata headers) {
-    @Nullable String group = headers.get(GROUP);
-    return group == null ? Route.DEFAULT : new Route.ToGroup(group);
+  /**
+   * Executes a call of a list method. The node that the client has called asks all groups.
+   *
+   * @param atLeader executes a request in one group
+   */
+  <Q, A> CompletionStage<Result<Reply<A>>> list(
+      ServerCall<?, A> call,
+      Metadata headers,
+      Q request,
+      GroupQuery.Plan<Q, A> plan,
+      BiFunction<Route, Q, CompletionStage<Result<Reply<A>>>> atLeader) {
+    Route only = router.hasGroups() ? plan.route(request) : Route.DEFAULT;
+    if (only == null && CallOrigin.of(call).isRelayed()) {
+      @Nullable String group = headers.get(GROUP);
+      only = group == null ? Route.DEFAULT : new Route.ToGroup(group);
+    }
+    return only != null
+        ? atLeader.apply(only, request)
+        : plan.run(request, new GroupQuery<>(router.groups(), router::currentGroups, atLeader))
+            .thenApply(Result::accepted);
   }
 
   /**

@@ -1,7 +1,6 @@
 package dev.vez.adapters.grpc.call;
 
 import dev.vez.domain.id.GroupId;
-import dev.vez.ports.api.CallRouter;
 import dev.vez.ports.api.Route;
 import dev.vez.ports.result.Rejection;
 import dev.vez.ports.result.Result;
@@ -10,6 +9,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.BiFunction;
 import java.util.function.BinaryOperator;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,11 +33,16 @@ public final class GroupQuery<Q, A> {
     }
   }
 
-  private final CallRouter router;
+  private final List<GroupId> knownGroups;
+  private final Supplier<CompletionStage<Result<List<GroupId>>>> currentGroups;
   private final BiFunction<Route, Q, CompletionStage<Result<Reply<A>>>> atLeader;
 
-  GroupQuery(CallRouter router, BiFunction<Route, Q, CompletionStage<Result<Reply<A>>>> atLeader) {
-    this.router = router;
+  GroupQuery(
+      List<GroupId> knownGroups,
+      Supplier<CompletionStage<Result<List<GroupId>>>> currentGroups,
+      BiFunction<Route, Q, CompletionStage<Result<Reply<A>>>> atLeader) {
+    this.knownGroups = knownGroups;
+    this.currentGroups = currentGroups;
     this.atLeader = atLeader;
   }
 
@@ -64,7 +69,7 @@ public final class GroupQuery<Q, A> {
   /** Asks one group at a time, because each response reserves megabytes of the client's quota. */
   private CompletionStage<Reply<A>> askAll(Q request, BinaryOperator<A> merge) {
     return Result.then(
-            router.currentGroups(),
+            currentGroups.get(),
             groups -> {
               CompletionStage<Reply<A>> all =
                   atLeader.apply(Route.DEFAULT, request).thenApply(Reply::of);
@@ -95,6 +100,6 @@ public final class GroupQuery<Q, A> {
 
   /** Returns the groups that this node knows, {@code default} first. */
   List<GroupId> knownGroups() {
-    return router.groups();
+    return knownGroups;
   }
 }

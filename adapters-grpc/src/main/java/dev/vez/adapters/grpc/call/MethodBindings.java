@@ -166,20 +166,7 @@ public final class MethodBindings {
           return registered(
               new UnaryCall<>(
                   call,
-                  arrived -> {
-                    Q request = arrived.request();
-                    Route only = plan.route(request);
-                    if (only != null) {
-                      return atLeader.apply(only, request);
-                    }
-                    if (CallOrigin.of(call).isRelayed()) {
-                      return atLeader.apply(CallRelay.routeIn(headers), request);
-                    }
-                    return relay.router().hasGroups()
-                        ? plan.run(request, new GroupQuery<>(relay.router(), atLeader))
-                            .thenApply(Result::accepted)
-                        : atLeader.apply(Route.DEFAULT, request);
-                  },
+                  arrived -> relay.list(call, headers, arrived.request(), plan, atLeader),
                   /* isLong= */ false,
                   calls));
         });

@@ -1,7 +1,11 @@
 package dev.vez.adapters.http.sqs;
 
+import com.google.protobuf.Any;
+import com.google.rpc.ErrorInfo;
+import dev.vez.protos.vez.v1.ErrorReason;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
+import io.grpc.protobuf.StatusProto;
 
 /**
  * An SQS API error. The SDKs map its name to their own exception class, and retry on throttling or
@@ -89,11 +93,24 @@ final class SqsError extends RuntimeException {
               "InvalidClientTokenId",
               "The session token of the AWS credentials must be a valid API key.");
       case PERMISSION_DENIED -> new SqsError(403, "AccessDenied", "AccessDenied", message);
-      case RESOURCE_EXHAUSTED -> of("RequestThrottled", message);
+      case RESOURCE_EXHAUSTED ->
+          isPermanent(failure) ? of("OverLimit", message) : of("RequestThrottled", message);
       case UNAVAILABLE, CANCELLED, DEADLINE_EXCEEDED ->
           new SqsError(503, "ServiceUnavailable", "ServiceUnavailable", message);
       default -> new SqsError(500, "InternalFailure", "InternalFailure", message);
     };
+  }
+
+  /** The SDKs would retry a throttled request, although only an operator can allow more groups. */
+  private static boolean isPermanent(StatusRuntimeException failure) {
+    ErrorInfo tooManyGroups =
+        ErrorInfo.newBuilder()
+            .setReason(ErrorReason.TOO_MANY_GROUPS.name())
+            .setDomain("vez.dev")
+            .build();
+    return StatusProto.fromStatusAndTrailers(failure.getStatus(), failure.getTrailers())
+        .getDetailsList()
+        .contains(Any.pack(tooManyGroups));
   }
 
   int httpStatus() {
