@@ -38,9 +38,6 @@ import java.util.stream.Stream;
  */
 public final class ClusterNode {
 
-  /** Time limit for catching up with the catalogue. */
-  private static final long REFRESH_MILLIS_MAX = 1_000;
-
   private final Executor executor;
   private final LeaderRouter router;
   private final ClusterAdminService clusterAdmin;
@@ -78,7 +75,7 @@ public final class ClusterNode {
         new ConsensusGroupClient(
             host, GroupId.DEFAULT.number(), queueGroup.replica(), leaders::isHere);
     MembershipService membership = new MembershipService(queueGroup);
-    readIndex = new CatalogueReadIndex(queueGroup, leaders, peerClient, timers, REFRESH_MILLIS_MAX);
+    readIndex = CatalogueReadIndex.ofDefault(queueGroup, leaders, peerClient, timers);
     clusterAdmin = new ClusterAdminService(setup, members, membership, control, namedGroups);
 
     apiKeys = new ApiKeyChangesAtLeader(localApiKeys, router, peerClient);

@@ -25,6 +25,7 @@ import dev.vez.engine.cluster.leadership.ConsensusGroupClient;
 import dev.vez.engine.cluster.leadership.LeadershipTransfer;
 import dev.vez.engine.cluster.peer.ClusterSetup;
 import dev.vez.engine.cluster.peer.PeerClient;
+import dev.vez.engine.cluster.routing.CatalogueReadIndex;
 import dev.vez.engine.group.GroupStatus;
 import dev.vez.engine.hooks.HookThreadPool;
 import dev.vez.ports.api.CallRouter;
@@ -48,6 +49,8 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -450,7 +453,7 @@ public final class Node {
           shared,
           new CheckedUseCases.Unchecked(
               engine.group().catalogue().queues(),
-              () -> barrier(engine),
+              barrier(engine),
               engine.messaging(),
               engine.admin(),
               engine.maintenance(),
@@ -464,18 +467,12 @@ public final class Node {
      * A node that can commit in a named group has reached its fence, so {@code default} need not
      * have a leader.
      */
-    private CompletionStage<Result<Done>> barrier(Engine engine) {
-      return cluster == null || engine.id().isDefault()
-          ? refreshCatalogue()
-          : engine
-              .group()
-              .catalogueIndex()
-              .thenApplyAsync(
-                  result ->
-                      result instanceof Result.Accepted<Long>
-                          ? Result.accepted(Done.INSTANCE)
-                          : Result.rejected(new Rejection.LeaderUnknown()),
-                  heldCalls);
+    private Supplier<CompletionStage<Result<Done>>> barrier(Engine engine) {
+      if (cluster == null || engine.id().isDefault()) {
+        return Node.this::refreshCatalogue;
+      }
+      CatalogueReadIndex readIndex = CatalogueReadIndex.ofLeader(engine.group(), ports.timers());
+      return () -> readIndex.refresh().thenApplyAsync(Function.identity(), heldCalls);
     }
   }
 }

@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /**
  * Updates this node's view of the catalogue, for API keys and for names of unknown queues. As with
@@ -22,30 +23,35 @@ import java.util.function.Consumer;
  */
 public final class CatalogueReadIndex {
 
+  /** Maximum time for the leader's answer, and then for applying the log. */
+  private static final long LIMIT_MILLIS = 1_000;
+
   private final QueueGroup queueGroup;
-  private final LeaderDirectory leaders;
-  private final PeerClient peerClient;
+  private final Supplier<CompletionStage<Result<Long>>> index;
   private final Timers timers;
-  private final long limitMillis;
+
   private List<CompletableFuture<Result<Done>>> waiting = new ArrayList<>();
   private boolean asking;
 
-  /**
-   * Creates a read index with its own time limit.
-   *
-   * @param limitMillis maximum time for the leader's answer, and then for applying the log
-   */
-  public CatalogueReadIndex(
-      QueueGroup queueGroup,
-      LeaderDirectory leaders,
-      PeerClient peerClient,
-      Timers timers,
-      long limitMillis) {
+  private CatalogueReadIndex(
+      QueueGroup queueGroup, Timers timers, Supplier<CompletionStage<Result<Long>>> index) {
     this.queueGroup = queueGroup;
-    this.leaders = leaders;
-    this.peerClient = peerClient;
     this.timers = timers;
-    this.limitMillis = limitMillis;
+    this.index = index;
+  }
+
+  /** Creates the read index of {@code default}, which works on any node. */
+  public static CatalogueReadIndex ofDefault(
+      QueueGroup group, LeaderDirectory leaders, PeerClient peerClient, Timers timers) {
+    return new CatalogueReadIndex(
+        group,
+        timers,
+        () -> leaders.isHere() ? indexHere(group, timers) : indexAtLeader(leaders, peerClient));
+  }
+
+  /** Creates a read index that is rejected unless this node leads the group. */
+  public static CatalogueReadIndex ofLeader(QueueGroup group, Timers timers) {
+    return new CatalogueReadIndex(group, timers, () -> indexHere(group, timers));
   }
 
   /**
@@ -75,12 +81,13 @@ public final class CatalogueReadIndex {
       asked = waiting;
       waiting = new ArrayList<>();
     }
-    index()
+    index
+        .get()
         .thenAccept(
             result -> {
               switch (result) {
-                case Result.Accepted<Long>(var index) ->
-                    whenShown(index, shown -> asked.forEach(each -> each.complete(shown)));
+                case Result.Accepted<Long>(var wanted) ->
+                    whenShown(wanted, shown -> asked.forEach(each -> each.complete(shown)));
                 case Result.Rejected<Long>(var reason) ->
                     asked.forEach(each -> each.complete(Result.rejected(certain(reason))));
               }
@@ -88,18 +95,20 @@ public final class CatalogueReadIndex {
             });
   }
 
-  private CompletionStage<Result<Long>> index() {
-    if (leaders.isHere()) {
-      return timers.within(
-          limitMillis, queueGroup.catalogueIndex(), Result.rejected(new Rejection.LeaderUnknown()));
-    }
+  private static CompletionStage<Result<Long>> indexHere(QueueGroup group, Timers timers) {
+    return timers.within(
+        LIMIT_MILLIS, group.catalogueIndex(), Result.rejected(new Rejection.LeaderUnknown()));
+  }
+
+  private static CompletionStage<Result<Long>> indexAtLeader(
+      LeaderDirectory leaders, PeerClient peerClient) {
     long leader = leaders.known();
     return leader == LeaderDirectory.NOBODY || leader == leaders.nodeId()
         ? CompletableFuture.completedFuture(Result.rejected(new Rejection.LeaderUnknown()))
         : peerClient.ask(
             leader,
             peerClient.question().setCatalogueIndex(CatalogueIndexRequest.getDefaultInstance()),
-            limitMillis,
+            LIMIT_MILLIS,
             answer -> answer.hasCatalogueIndex() ? answer.getCatalogueIndex() : null);
   }
 
@@ -108,7 +117,7 @@ public final class CatalogueReadIndex {
     queueGroup.catalogue().whenShown(index, () -> shown.complete(Result.accepted(Done.INSTANCE)));
     CompletionStage<Void> _ =
         timers
-            .within(limitMillis, shown, Result.rejected(new Rejection.LeaderUnknown()))
+            .within(LIMIT_MILLIS, shown, Result.rejected(new Rejection.LeaderUnknown()))
             .thenAccept(then);
   }
 
