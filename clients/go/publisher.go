@@ -538,7 +538,8 @@ func (o *outbox) finish(batch []*Result, outcomes map[*Result]outcome) *Error {
 
 // pause waits before the next attempt of a batch, whose oldest message has been waiting since the given time.
 func (o *outbox) pause(failure *Error, since time.Time) {
-	if o.stream != nil && (failure.Reason == "NOT_LEADER" || failure.Reason == "DRAINING" || failure.Reason == "WRONG_GROUP") {
+	if o.stream != nil && (failure.Reason == "NOT_LEADER" || failure.Reason == "DRAINING" ||
+		failure.Reason == "WRONG_GROUP") {
 		o.leave()
 	}
 	delay := min(o.publisher.nodes.delayAfter(failure, &o.delays), o.publisher.timeout)

@@ -12,9 +12,11 @@ CANCEL_RESULT_CANCELLED: CancelResult
 CANCEL_RESULT_NOT_FOUND: CancelResult
 CANCEL_RESULT_RUNNING: CancelResult
 CANCEL_RESULT_UNSPECIFIED: CancelResult
+CROSS_GROUP: ErrorReason
 DESCRIPTOR: _descriptor.FileDescriptor
 DRAINING: ErrorReason
 ERROR_REASON_UNSPECIFIED: ErrorReason
+GROUP_NOT_FOUND: ErrorReason
 INVALID_ARGUMENT: ErrorReason
 JOB_STATE_CANCELLED: JobState
 JOB_STATE_CANCELLING: JobState
@@ -57,8 +59,10 @@ SETTLE_STATUS_NOT_FOUND: SettleStatus
 SETTLE_STATUS_SETTLED: SettleStatus
 SETTLE_STATUS_UNSPECIFIED: SettleStatus
 TENANT_BACKLOG_FULL: ErrorReason
+TOO_MANY_GROUPS: ErrorReason
 UNAUTHENTICATED: ErrorReason
 UNIQUE_KEY_CONFLICT: ErrorReason
+WRONG_GROUP: ErrorReason
 
 class BatchCounts(_message.Message):
     __slots__ = ["all_succeeded", "dropped", "failed", "succeeded", "unfinished"]
@@ -129,7 +133,7 @@ class CloseBatchResponse(_message.Message):
     def __init__(self) -> None: ...
 
 class Delivery(_message.Message):
-    __slots__ = ["batch", "client_deadline_ms", "counts", "deadline_ms", "first_delivery_ms", "keeps_result", "last_attempt", "lease_id", "lease_ms", "max_attempts", "message", "progress", "timed", "timeout_ms", "unique_key", "visibility_timeout_ms"]
+    __slots__ = ["batch", "client_deadline_ms", "counts", "deadline_ms", "first_delivery_ms", "keeps_result", "last_attempt", "lease_id", "lease_ms", "max_attempts", "message", "progress", "run", "timed", "timeout_ms", "unique_key", "visibility_timeout_ms"]
     BATCH_FIELD_NUMBER: _ClassVar[int]
     CLIENT_DEADLINE_MS_FIELD_NUMBER: _ClassVar[int]
     COUNTS_FIELD_NUMBER: _ClassVar[int]
@@ -142,6 +146,7 @@ class Delivery(_message.Message):
     MAX_ATTEMPTS_FIELD_NUMBER: _ClassVar[int]
     MESSAGE_FIELD_NUMBER: _ClassVar[int]
     PROGRESS_FIELD_NUMBER: _ClassVar[int]
+    RUN_FIELD_NUMBER: _ClassVar[int]
     TIMED_FIELD_NUMBER: _ClassVar[int]
     TIMEOUT_MS_FIELD_NUMBER: _ClassVar[int]
     UNIQUE_KEY_FIELD_NUMBER: _ClassVar[int]
@@ -158,11 +163,12 @@ class Delivery(_message.Message):
     max_attempts: int
     message: _message_pb2.Message
     progress: bytes
+    run: ScheduledRun
     timed: bool
     timeout_ms: int
     unique_key: str
     visibility_timeout_ms: int
-    def __init__(self, lease_id: _Optional[bytes] = ..., message: _Optional[_Union[_message_pb2.Message, _Mapping]] = ..., lease_ms: _Optional[int] = ..., visibility_timeout_ms: _Optional[int] = ..., client_deadline_ms: _Optional[int] = ..., deadline_ms: _Optional[int] = ..., timed: bool = ..., timeout_ms: _Optional[int] = ..., last_attempt: bool = ..., max_attempts: _Optional[int] = ..., first_delivery_ms: _Optional[int] = ..., unique_key: _Optional[str] = ..., batch: _Optional[_Union[BatchRef, _Mapping]] = ..., keeps_result: bool = ..., progress: _Optional[bytes] = ..., counts: _Optional[_Union[BatchCounts, _Mapping]] = ...) -> None: ...
+    def __init__(self, lease_id: _Optional[bytes] = ..., message: _Optional[_Union[_message_pb2.Message, _Mapping]] = ..., lease_ms: _Optional[int] = ..., visibility_timeout_ms: _Optional[int] = ..., client_deadline_ms: _Optional[int] = ..., deadline_ms: _Optional[int] = ..., timed: bool = ..., timeout_ms: _Optional[int] = ..., last_attempt: bool = ..., max_attempts: _Optional[int] = ..., first_delivery_ms: _Optional[int] = ..., unique_key: _Optional[str] = ..., batch: _Optional[_Union[BatchRef, _Mapping]] = ..., run: _Optional[_Union[ScheduledRun, _Mapping]] = ..., keeps_result: bool = ..., progress: _Optional[bytes] = ..., counts: _Optional[_Union[BatchCounts, _Mapping]] = ...) -> None: ...
 
 class Done(_message.Message):
     __slots__ = ["lease_id", "publish", "result", "used", "worked_ms"]
@@ -211,6 +217,18 @@ class Failure(_message.Message):
     retry_after_ms: int
     def __init__(self, code: _Optional[int] = ..., reason: _Optional[str] = ..., message: _Optional[str] = ..., retry_after_ms: _Optional[int] = ..., leader_address: _Optional[str] = ...) -> None: ...
 
+class FindGroupsRequest(_message.Message):
+    __slots__ = ["queues"]
+    QUEUES_FIELD_NUMBER: _ClassVar[int]
+    queues: _containers.RepeatedScalarFieldContainer[str]
+    def __init__(self, queues: _Optional[_Iterable[str]] = ...) -> None: ...
+
+class FindGroupsResponse(_message.Message):
+    __slots__ = ["groups"]
+    GROUPS_FIELD_NUMBER: _ClassVar[int]
+    groups: _containers.RepeatedScalarFieldContainer[str]
+    def __init__(self, groups: _Optional[_Iterable[str]] = ...) -> None: ...
+
 class LookupRequest(_message.Message):
     __slots__ = ["queue", "tenant", "unique_key", "wait_ms"]
     QUEUE_FIELD_NUMBER: _ClassVar[int]
@@ -224,7 +242,7 @@ class LookupRequest(_message.Message):
     def __init__(self, queue: _Optional[str] = ..., tenant: _Optional[str] = ..., unique_key: _Optional[str] = ..., wait_ms: _Optional[int] = ...) -> None: ...
 
 class LookupResponse(_message.Message):
-    __slots__ = ["attempts", "closed", "counts", "due_in_ms", "error", "last_run_ms", "message_id", "next_run_ms", "progress", "repeat", "result", "skipped_runs", "state"]
+    __slots__ = ["attempts", "closed", "counts", "due_in_ms", "error", "last_run_ms", "message_id", "next_run_ms", "paused", "progress", "repeat", "result", "skipped_runs", "state"]
     ATTEMPTS_FIELD_NUMBER: _ClassVar[int]
     CLOSED_FIELD_NUMBER: _ClassVar[int]
     COUNTS_FIELD_NUMBER: _ClassVar[int]
@@ -233,6 +251,7 @@ class LookupResponse(_message.Message):
     LAST_RUN_MS_FIELD_NUMBER: _ClassVar[int]
     MESSAGE_ID_FIELD_NUMBER: _ClassVar[int]
     NEXT_RUN_MS_FIELD_NUMBER: _ClassVar[int]
+    PAUSED_FIELD_NUMBER: _ClassVar[int]
     PROGRESS_FIELD_NUMBER: _ClassVar[int]
     REPEAT_FIELD_NUMBER: _ClassVar[int]
     RESULT_FIELD_NUMBER: _ClassVar[int]
@@ -246,12 +265,13 @@ class LookupResponse(_message.Message):
     last_run_ms: int
     message_id: str
     next_run_ms: int
+    paused: bool
     progress: bytes
     repeat: Repeat
     result: bytes
     skipped_runs: int
     state: JobState
-    def __init__(self, state: _Optional[_Union[JobState, str]] = ..., message_id: _Optional[str] = ..., attempts: _Optional[int] = ..., due_in_ms: _Optional[int] = ..., progress: _Optional[bytes] = ..., result: _Optional[bytes] = ..., error: _Optional[str] = ..., counts: _Optional[_Union[BatchCounts, _Mapping]] = ..., closed: bool = ..., repeat: _Optional[_Union[Repeat, _Mapping]] = ..., next_run_ms: _Optional[int] = ..., last_run_ms: _Optional[int] = ..., skipped_runs: _Optional[int] = ...) -> None: ...
+    def __init__(self, state: _Optional[_Union[JobState, str]] = ..., message_id: _Optional[str] = ..., attempts: _Optional[int] = ..., due_in_ms: _Optional[int] = ..., progress: _Optional[bytes] = ..., result: _Optional[bytes] = ..., error: _Optional[str] = ..., counts: _Optional[_Union[BatchCounts, _Mapping]] = ..., closed: bool = ..., repeat: _Optional[_Union[Repeat, _Mapping]] = ..., next_run_ms: _Optional[int] = ..., last_run_ms: _Optional[int] = ..., skipped_runs: _Optional[int] = ..., paused: bool = ...) -> None: ...
 
 class Nack(_message.Message):
     __slots__ = ["error", "lease_id", "pause", "permanent", "retry_after", "snooze", "stack_trace", "used", "worked_ms"]
@@ -427,6 +447,14 @@ class RetryKey(_message.Message):
     positions: _containers.RepeatedScalarFieldContainer[int]
     window_ms: int
     def __init__(self, key: _Optional[str] = ..., window_ms: _Optional[int] = ..., positions: _Optional[_Iterable[int]] = ...) -> None: ...
+
+class ScheduledRun(_message.Message):
+    __slots__ = ["planned_ms", "schedule"]
+    PLANNED_MS_FIELD_NUMBER: _ClassVar[int]
+    SCHEDULE_FIELD_NUMBER: _ClassVar[int]
+    planned_ms: int
+    schedule: str
+    def __init__(self, schedule: _Optional[str] = ..., planned_ms: _Optional[int] = ...) -> None: ...
 
 class SettleFailure(_message.Message):
     __slots__ = ["failure", "index"]
