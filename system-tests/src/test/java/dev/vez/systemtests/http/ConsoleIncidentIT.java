@@ -7,6 +7,7 @@ import com.google.protobuf.ByteString;
 import dev.vez.app.server.TestConfig;
 import dev.vez.app.server.VezServer;
 import dev.vez.app.tls.GeneratedSecret;
+import dev.vez.cli.Invocation;
 import dev.vez.cli.demo.LoopbackPorts;
 import dev.vez.client.BrokerAddress;
 import dev.vez.client.ConsumeOptions;
@@ -227,6 +228,46 @@ final class ConsoleIncidentIT {
       browser.click("Show nodes");
       browser.await("There is no leader\\s+Node \\d and Node \\d are unreachable");
     }
+  }
+
+  @Test
+  @Tag("cluster")
+  void shouldShowTheOtherQueuesIfAGroupHasLostItsMajority()
+      throws IOException, InterruptedException {
+    String secret = "cluster.secret=" + GeneratedSecret.create();
+    String firstAddress = "127.0.0.1:" + LoopbackPorts.free();
+    String peers = "cluster.peers=" + firstAddress;
+    String groups = "groups.max=2";
+    try (VezServer first = startNode(1, secret, groups, "cluster.bind_addr=" + firstAddress);
+        VezServer _ = startNode(2, secret, groups, bindAddress(), peers);
+        VezServer third = startNode(3, secret, groups, bindAddress(), peers);
+        VezServer fourth = startNode(4, secret, groups, bindAddress(), peers);
+        Browser browser = new Browser(profile)) {
+      vez(first, "cluster status --wait-in-sync 60");
+      vez(first, "group create billing --queues billing-* --limits stripe:* --nodes 2,3,4");
+      vez(first, "group create mail --queues emails --nodes 1,2,3");
+      vez(first, "queue create emails");
+
+      List.of(fourth, third).forEach(VezServer::close);
+      browser.open(address(first));
+
+      browser.await(
+          "Group billing has no leader[\\s\\S]+Some queues are unavailable[\\s\\S]+emails");
+      browser.click("Show nodes");
+      browser.await("billing\\s+no leader\\s+2, 3, 4[\\s\\S]+mail\\s+Node [12]");
+      assertThat(vez(first, "top --once")).contains("Group billing has no leader", "emails");
+      assertThat(browser.evaluate("fetch('/metrics').then(page => page.text())").getAsString())
+          .containsPattern("vez_raft_leader\\{group=\"billing\".* 0")
+          .contains("vez_raft_applied_index{group=\"mail\"")
+          .doesNotContain("vez_raft_applied_index{group=\"billing\"");
+    }
+  }
+
+  private static String vez(VezServer server, String command) {
+    Invocation run =
+        Invocation.of(("--addr 127.0.0.1:" + server.port() + " " + command).split(" ", -1));
+    assertThat(run.code()).as(run.err()).isZero();
+    return run.out();
   }
 
   private VezServer startNode(int node, String... settings) {
