@@ -40,7 +40,9 @@ class NodeMonitorTest {
                 OptionalLong.of(1_000),
                 List.of(new TenantStats("default", 1, 0, 1)),
                 new QueueLoad(2, 1_000),
-                DelayedCounts.NONE),
+                DelayedCounts.NONE,
+                false,
+                List.of()),
             new QueueReading(
                 "orders.dlq",
                 0,
@@ -51,7 +53,9 @@ class NodeMonitorTest {
                 OptionalLong.of(0),
                 List.of(),
                 QueueLoad.NONE,
-                DelayedCounts.NONE));
+                DelayedCounts.NONE,
+                true,
+                List.of()));
     assertThat(readings.longestWaits()).containsExactly(new TenantWait("orders", "default", 1_000));
   }
 

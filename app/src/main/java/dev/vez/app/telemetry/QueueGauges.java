@@ -1,5 +1,6 @@
 package dev.vez.app.telemetry;
 
+import dev.vez.ports.api.Problem;
 import dev.vez.ports.api.QueueStats.SharedLimitStats;
 import dev.vez.ports.api.QueueStats.TenantStats;
 import dev.vez.ports.monitoring.NodeMonitor;
@@ -15,6 +16,7 @@ import io.opentelemetry.api.metrics.ObservableMeasurement;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -51,6 +53,8 @@ final class QueueGauges {
   private final ObservableLongMeasurement batches;
   private final ObservableLongMeasurement schedules;
   private final ObservableLongMeasurement results;
+  private final ObservableLongMeasurement deadLetters;
+  private final ObservableDoubleMeasurement problemAge;
   private final ObservableLongMeasurement consumers;
   private final ObservableDoubleMeasurement oldest;
   private final ObservableDoubleMeasurement oldestRunning;
@@ -85,6 +89,14 @@ final class QueueGauges {
             meter, "vez.queue.batches", "{batch}", "Batches whose follow-up has not been released");
     schedules = count(meter, "vez.queue.schedules", "{schedule}", "Recurring schedules");
     results = count(meter, "vez.queue.results", "{result}", "Retained message outcomes");
+    deadLetters =
+        count(meter, "vez.queue.dead_letters", "{message}", "Messages in a dead-letter queue");
+    problemAge =
+        value(
+            meter,
+            "vez.queue.problem_age",
+            "s",
+            "Age of a current problem of a queue, 0 if unknown");
     consumers = count(meter, "vez.queue.workers", "{worker}", "Connected workers");
     oldest =
         value(
@@ -192,7 +204,16 @@ final class QueueGauges {
 
   private void record(QueueReading queue) {
     Attributes attributes = common.toBuilder().put(MeteredQueue.QUEUE, queue.name()).build();
-    depth.record(queue.pending() + queue.delayed() + queue.leased(), attributes);
+    long messages = queue.pending() + queue.delayed() + queue.leased();
+    depth.record(messages, attributes);
+    if (queue.isDeadLetterQueue()) {
+      deadLetters.record(messages, attributes);
+    }
+    for (Problem problem : queue.problems()) {
+      String kind = problem.kind().name().toLowerCase(Locale.ROOT);
+      problemAge.record(
+          problem.durationMillis() / 1e3, attributes.toBuilder().put("kind", kind).build());
+    }
     leases.record(queue.leased(), attributes);
     scheduled.record(queue.delayed() - queue.kinds().retrying(), attributes);
     retrying.record(queue.kinds().retrying(), attributes);

@@ -8,6 +8,7 @@ import dev.vez.domain.effect.MessagesDropped;
 import dev.vez.domain.id.GroupId;
 import dev.vez.domain.message.DelayedCounts;
 import dev.vez.domain.queue.stats.QueueLoad;
+import dev.vez.ports.api.Problem;
 import dev.vez.ports.api.QueueStats.SharedLimitStats;
 import dev.vez.ports.api.QueueStats.TenantStats;
 import dev.vez.ports.hooks.HookKind;
@@ -35,6 +36,7 @@ import java.util.TreeSet;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -90,7 +92,9 @@ final class MetricsDocumentIT {
                     OptionalLong.of(1),
                     List.of(new TenantStats("k", 1, 1, 1)),
                     QueueLoad.NONE,
-                    DelayedCounts.NONE)),
+                    DelayedCounts.NONE,
+                    true,
+                    List.of(new Problem(Problem.Kind.BLOCKED, true, "", 1)))),
             List.of(new TenantWait("q", "k", 1)),
             List.of(new SharedLimitStats("t", 1, 1, 1))));
     try (BrokerTelemetry telemetry =
@@ -156,6 +160,18 @@ final class MetricsDocumentIT {
   }
 
   @Test
+  void shouldAlertOnlyOnProblemsThatExist() throws IOException {
+    assertThat(
+            Pattern.compile("\\{kind=\"(\\w+)")
+                .matcher(Files.readString(MONITORING.resolve("alerts.yaml")))
+                .results())
+        .extracting(kind -> kind.group(1).toUpperCase(Locale.ROOT))
+        .isNotEmpty()
+        .isSubsetOf(Stream.of(Problem.Kind.values()).map(Enum::name).toList());
+    assertThat(page).containsPattern("vez_queue_problem_age_seconds\\{.*kind=\"blocked\"");
+  }
+
+  @Test
   void shouldExplainEveryAlert() throws IOException {
     String alerts = Files.readString(MONITORING.resolve("alerts.yaml"));
     String operations = Files.readString(Path.of("..", "docs", "operations.md"));
@@ -169,7 +185,8 @@ final class MetricsDocumentIT {
               assertThat(alerts)
                   .contains(
                       "runbook_url: docs/operations.md#" + name.toLowerCase(Locale.ROOT) + "\n");
-              assertThat(Files.readString(TESTS)).contains("- name: " + name + "\n");
+              assertThat(Files.readString(TESTS))
+                  .contains("- name: " + name + "\n", "- name: " + name + " stays silent");
             });
   }
 

@@ -58,7 +58,9 @@ class QueueGaugesTest {
             OptionalLong.of(90_500),
             List.of(new TenantStats("acme", 3, 2, 4)),
             new QueueLoad(5, 7_500),
-            new DelayedCounts(4, 7, 8, 9)),
+            new DelayedCounts(4, 7, 8, 9),
+            false,
+            List.of()),
         empty("orders.dlq"));
 
     assertThat(check())
@@ -96,7 +98,9 @@ class QueueGaugesTest {
             OptionalLong.empty(),
             List.of(),
             QueueLoad.NONE,
-            DelayedCounts.NONE));
+            DelayedCounts.NONE,
+            false,
+            List.of()));
 
     assertThat(check())
         .containsEntry("vez.queue.depth{orders}", 3.0)
@@ -127,7 +131,9 @@ class QueueGaugesTest {
             OptionalLong.of(9),
             List.of(new TenantStats("acme", 3, 2, 4)),
             QueueLoad.NONE,
-            DelayedCounts.NONE));
+            DelayedCounts.NONE,
+            false,
+            List.of()));
 
     assertThat(reader.collectAllMetrics())
         .hasSizeGreaterThanOrEqualTo(QueueEvent.values().length + 17)
@@ -262,7 +268,18 @@ class QueueGaugesTest {
 
   private static QueueReading empty(String queue) {
     return new QueueReading(
-        queue, 0, 0, 0, 0, 0, OptionalLong.of(0), List.of(), QueueLoad.NONE, DelayedCounts.NONE);
+        queue,
+        0,
+        0,
+        0,
+        0,
+        0,
+        OptionalLong.of(0),
+        List.of(),
+        QueueLoad.NONE,
+        DelayedCounts.NONE,
+        false,
+        List.of());
   }
 
   private List<String> named(String metric) {
@@ -312,7 +329,9 @@ class QueueGaugesTest {
                 OptionalLong.of(5),
                 List.of(new TenantStats(tenant, 1, 0, 1)),
                 QueueLoad.NONE,
-                DelayedCounts.NONE)),
+                DelayedCounts.NONE,
+                false,
+                List.of())),
         List.of(new TenantWait("orders", tenant, 5)),
         List.of(new SharedLimitStats(sharedLimit, 1, 1, 1)));
   }

@@ -15,6 +15,7 @@ import dev.vez.protos.vez.v1.MessageState;
 import dev.vez.protos.vez.v1.PeekMessagesRequest;
 import dev.vez.protos.vez.v1.PeekMessagesResponse;
 import dev.vez.protos.vez.v1.PeekedMessage;
+import dev.vez.protos.vez.v1.Problem;
 import dev.vez.protos.vez.v1.QueueState;
 import dev.vez.protos.vez.v1.TenantStatus;
 import dev.vez.protos.vez.v1.VezAdminGrpc;
@@ -104,7 +105,10 @@ public final class ExplainCommand extends BrokerCommand {
   }
 
   private void printForPeople(ExplainResponse explanation) {
-    ActivityTexts.print(explanation.getProblemsList(), out());
+    for (Problem problem : explanation.getProblemsList()) {
+      ActivityTexts.print(List.of(problem), out());
+      NextSteps.of(problem, queue).forEach(line -> out().println("  " + line));
+    }
     if (tenant == null || explanation.getState() != QueueState.QUEUE_STATE_DELIVERING) {
       out().println(WaitTexts.of(explanation, queue));
     }
@@ -182,8 +186,7 @@ public final class ExplainCommand extends BrokerCommand {
           each.getPending(),
           each.getRunning(),
           each.getPending() == 0 ? "-" : ActivityTexts.duration(each.getWaitedMs()),
-          WaitTexts.of(each.getReason(), "", LimitStatus.getDefaultInstance())
-              + (each.hasWaitMs() ? ", in " + each.getWaitMs() + " ms" : ""));
+          reasonOf(each) + (each.hasWaitMs() ? ", in " + each.getWaitMs() + " ms" : ""));
     }
     columns.print(out());
     if (lane == null && lanes.getTotal() > shown.size()) {
@@ -191,6 +194,12 @@ public final class ExplainCommand extends BrokerCommand {
           .println(
               "%d more lanes; choose one with --lane.".formatted(lanes.getTotal() - shown.size()));
     }
+  }
+
+  private static String reasonOf(LaneStatus lane) {
+    return lane.getReason() == WaitReason.WAIT_REASON_LANE_PAUSED && lane.getAttempts() > 0
+        ? "attempt " + (lane.getAttempts() + 1) + " of its first message"
+        : WaitTexts.of(lane.getReason(), "", LimitStatus.getDefaultInstance());
   }
 
   /** Shows the oldest running jobs of the tenant, which waits for one of them to finish. */

@@ -14,6 +14,7 @@ import dev.vez.domain.queue.backlog.Lanes;
 import dev.vez.domain.queue.lifecycle.WaitingMessage;
 import dev.vez.domain.queue.query.DeliveryStatusReader;
 import dev.vez.domain.queue.query.LoadEstimator;
+import dev.vez.domain.queue.query.StallScanner;
 import dev.vez.domain.queue.query.WaitSampler;
 import dev.vez.domain.queue.state.Flow;
 import dev.vez.domain.queue.state.GroupState;
@@ -52,11 +53,13 @@ public final class QueueQueries {
   private final QueueStateMachineParts parts;
   private final GroupState group;
   private final WaitSampler waitSampler;
+  private final StallScanner stalls;
 
   QueueQueries(QueueStateMachineParts parts) {
     this.parts = parts;
     this.group = parts.group;
     this.waitSampler = new WaitSampler(group);
+    this.stalls = new StallScanner(group);
   }
 
   /** Returns the catalogue. Its views change with the next entry. */
@@ -123,19 +126,38 @@ public final class QueueQueries {
   /**
    * Returns the condition of a queue, or empty if it does not exist.
    *
+   * @param tenant the only tenant whose stalls are wanted, or null for all
    * @param nowMicros the current log time
    */
-  public Optional<QueueCondition> condition(QueueId id, long nowMicros) {
-    return queue(id).map(queue -> DeliveryStatusReader.condition(group, queue, null, nowMicros));
+  public Optional<QueueCondition> condition(QueueId id, @Nullable String tenant, long nowMicros) {
+    return queue(id)
+        .map(
+            queue ->
+                DeliveryStatusReader.condition(
+                    group,
+                    queue,
+                    null,
+                    tenant == null
+                        ? stalls.ofQueue(queue, nowMicros)
+                        : stalls.ofTenant(queue, tenant, nowMicros),
+                    nowMicros));
+  }
+
+  /** Returns the scan for stalls, which {@link #condition} and {@link #conditions} start. */
+  public StallScanner stalls() {
+    return stalls;
   }
 
   /** Returns the conditions of all queues, each with the tenant of {@link #longestWaits}. */
-  public List<QueueCondition> conditions(long nowMicros) {
+  public List<QueueCondition> conditions(LongestWaits waits, long nowMicros) {
+    stalls.scanAll(nowMicros);
     Map<QueueId, FlowWait> longest = new HashMap<>();
-    longestWaits().perQueue().forEach(wait -> longest.put(wait.queue(), wait));
+    waits.perQueue().forEach(wait -> longest.put(wait.queue(), wait));
     return group.queues().stream()
         .map(
-            queue -> DeliveryStatusReader.condition(group, queue, longest.get(queue.id), nowMicros))
+            queue ->
+                DeliveryStatusReader.condition(
+                    group, queue, longest.get(queue.id), stalls.known(queue, nowMicros), nowMicros))
         .toList();
   }
 

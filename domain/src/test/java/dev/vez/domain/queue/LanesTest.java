@@ -221,7 +221,7 @@ class LanesTest {
   }
 
   private List<TenantStatus> blockedLanes() {
-    return group.machine.queries().condition(QUEUE, 0).orElseThrow().tenants().stream()
+    return group.machine.queries().condition(QUEUE, null, 0).orElseThrow().tenants().stream()
         .filter(tenant -> tenant.reason() == WaitReason.LANES)
         .toList();
   }
@@ -255,7 +255,9 @@ class LanesTest {
             List.of(
                 queries.longestWaiting(QUEUE, 10).orElseThrow().tenants(),
                 queries.deliveryStatus(QUEUE, ACME, 1).orElseThrow().tenants(),
-                queries.conditions(0).stream().flatMap(each -> each.tenants().stream()).toList()))
+                queries.conditions(queries.longestWaits(), 0).stream()
+                    .flatMap(each -> each.tenants().stream())
+                    .toList()))
         .allSatisfy(
             tenants ->
                 assertThat(tenants)
@@ -450,8 +452,8 @@ class LanesTest {
         .isEqualTo(
             new LanePage(
                 List.of(
-                    new LanePage.Status("a", 2, 0, WaitReason.TURN, 0, 2_000),
-                    new LanePage.Status("b", 1, 0, WaitReason.TURN, 0, 2_000)),
+                    new LanePage.Status("a", 2, 0, WaitReason.TURN, 0, 2_000, 0),
+                    new LanePage.Status("b", 1, 0, WaitReason.TURN, 0, 2_000, 0)),
                 "c",
                 3));
     assertThat(

@@ -1,5 +1,7 @@
 package dev.vez.engine.activity;
 
+import dev.vez.domain.effect.Effect;
+import dev.vez.domain.effect.MessagesDropped;
 import dev.vez.domain.id.QueueId;
 import dev.vez.domain.queue.QueueQueries;
 import dev.vez.domain.queue.stats.ActivityListener;
@@ -51,7 +53,7 @@ public final class Activity implements ActivityListener {
     long nowMillis = logTimeMicros.getAsLong() / 1_000;
     OfQueue queue = queue(id, nowMillis);
     queue.meter.count(event, queueBacklog, nowMillis);
-    ActivityMeter meter = meter(queue, tenant, /* isRequested= */ false, nowMillis);
+    ActivityMeter meter = meter(queue, tenant, /* isRequested= */ event == Event.FAILED, nowMillis);
     if (meter != null) {
       meter.count(event, tenantBacklog, nowMillis);
     }
@@ -63,10 +65,24 @@ public final class Activity implements ActivityListener {
       queue.errors.add(
           error, tenant, errorGroups + queue.errors.size() < ERROR_GROUPS_MAX, nowMillis);
       errorGroups += queue.errors.size();
-      queue.failuresInRow = tenant.equals(queue.lastFailed) ? queue.failuresInRow + 1 : 1;
-      queue.lastFailed = tenant;
+      queue.failedTenants.addFirst(tenant);
+      if (queue.failedTenants.size() > Long.SIZE) {
+        queue.failedTenants.removeLast();
+      }
       if (meter != null && meter.failingMillis(tenantBacklog, nowMillis) >= 0) {
         queue.failing = tenant;
+      }
+    }
+  }
+
+  /** Counts the messages that an entry has dropped at the end of their time to live. */
+  public void noteExpired(List<Effect> effects) {
+    for (Effect effect : effects) {
+      if (effect instanceof MessagesDropped(var id, var reason, int messages)
+          && reason == MessagesDropped.Reason.EXPIRED) {
+        long nowMillis = logTimeMicros.getAsLong() / 1_000;
+        OfQueue queue = queue(id, nowMillis);
+        queue.expired = queue.expired.plus(messages, nowMillis);
       }
     }
   }
@@ -81,8 +97,9 @@ public final class Activity implements ActivityListener {
   }
 
   /**
-   * Returns the meter of a tenant, or null if there is no room for it. An event replaces only an
-   * idle meter, so that a million tenants do not cause an allocation for each message.
+   * Returns the meter of a tenant, or null if there is no room for it. A publish, start or ack
+   * replaces only an idle meter, so that a million tenants do not cause an allocation for each
+   * message.
    */
   private @Nullable ActivityMeter meter(
       OfQueue queue, String tenant, boolean isRequested, long nowMillis) {
@@ -141,7 +158,8 @@ public final class Activity implements ActivityListener {
     QueueId id = condition.counts().queue();
     OfQueue queue = queues.get(id);
     if (queue == null) {
-      return new QueueAssessment(condition, null, Map.of(), null, "", sinceMillis, nowMillis);
+      return new QueueAssessment(
+          condition, null, Map.of(), null, List.of(), Expired.NONE, sinceMillis, nowMillis);
     }
     Map<String, ActivityMeter> copies = new HashMap<>();
     for (String name : names) {
@@ -157,7 +175,8 @@ public final class Activity implements ActivityListener {
         new ActivityMeter(queue.meter, nowMillis),
         copies,
         failing,
-        queue.failuresInRow >= queue.meter.failures() ? queue.lastFailed : "",
+        queue.failedTenants.stream().limit(queue.meter.failures()).toList(),
+        queue.expired,
         queue.lastWorkMillis,
         nowMillis);
   }
@@ -175,10 +194,10 @@ public final class Activity implements ActivityListener {
     final Map<String, ActivityMeter> tenants = new HashMap<>();
     final RecentErrors errors = new RecentErrors();
 
-    /** The tenant of the last failure. {@link #failuresInRow} counts its consecutive failures. */
-    String lastFailed = "";
+    /** The tenants of the last 64 failures, the latest first. */
+    final Deque<String> failedTenants = new ArrayDeque<>(0);
 
-    long failuresInRow;
+    Expired expired = Expired.NONE;
 
     /** The last tenant whose attempts were mostly failing. */
     @Nullable String failing;

@@ -118,6 +118,10 @@ final class ActivityMeter {
     return Long.bitCount(outcomes);
   }
 
+  long failuresInLastMinute() {
+    return sum(Event.FAILED, period - PERIODS_PER_MINUTE);
+  }
+
   /** Returns the number of attempts that {@link #failures} covers. */
   int attempts() {
     return attempts;

@@ -1,17 +1,20 @@
 package dev.vez.engine.activity;
 
+import dev.vez.domain.message.NewMessage;
 import dev.vez.domain.queue.stats.ActivityListener.Event;
 import dev.vez.domain.queue.stats.DeliveryStatus.State;
 import dev.vez.domain.queue.stats.DeliveryStatus.TenantStatus;
 import dev.vez.domain.queue.stats.DeliveryStatus.WaitReason;
 import dev.vez.domain.queue.stats.FlowCounts;
 import dev.vez.domain.queue.stats.QueueCondition;
+import dev.vez.domain.queue.stats.Stall;
 import dev.vez.ports.api.Problem;
 import dev.vez.ports.api.Problem.Kind;
 import dev.vez.ports.api.Rates;
 import dev.vez.ports.api.Rates.Estimate;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
@@ -32,6 +35,11 @@ public final class QueueAssessment {
   private static final long WAIT_FOR_WORKER_MILLIS = 60_000;
 
   /**
+   * This many retrying messages are left from an outage if they far exceed the current failures.
+   */
+  private static final long MANY_RETRYING = 100;
+
+  /**
    * @param backlog its pending and retrying messages
    */
   record FailingTenant(String name, long backlog) {}
@@ -40,14 +48,15 @@ public final class QueueAssessment {
   private final @Nullable ActivityMeter meter;
   private final Map<String, ActivityMeter> tenants;
   private final @Nullable FailingTenant failingTenant;
-  private final String onlyFailedTenant;
+  private final List<String> failedTenants;
+  private final Expired expired;
   private final long lastWorkMillis;
   private final long nowMillis;
 
   /**
    * @param meter null if nothing has happened in the queue
    * @param failingTenant a tenant whose attempts may be mostly failing, or null
-   * @param onlyFailedTenant the tenant of all recent failures; empty if there are several
+   * @param failedTenants the tenant of each recent failure
    * @param lastWorkMillis log time after which no job has started or ended
    * @param nowMillis log time
    */
@@ -56,14 +65,16 @@ public final class QueueAssessment {
       @Nullable ActivityMeter meter,
       Map<String, ActivityMeter> tenants,
       @Nullable FailingTenant failingTenant,
-      String onlyFailedTenant,
+      List<String> failedTenants,
+      Expired expired,
       long lastWorkMillis,
       long nowMillis) {
     this.queue = queue;
     this.meter = meter;
     this.tenants = tenants;
     this.failingTenant = failingTenant;
-    this.onlyFailedTenant = onlyFailedTenant;
+    this.failedTenants = failedTenants;
+    this.expired = expired;
     this.lastWorkMillis = lastWorkMillis;
     this.nowMillis = nowMillis;
   }
@@ -164,14 +175,17 @@ public final class QueueAssessment {
   public List<Problem> problems(List<TenantStatus> more, long wallMillis) {
     List<Problem> found = new ArrayList<>();
     List<TenantStatus> statuses = tenantsWith(more);
-    addFailing(found, meter, onlyFailedTenant, backlog(), /* isCritical= */ true);
+    addFailingQueue(found);
     if (found.isEmpty() && failingTenant != null) {
       String name = failingTenant.name();
       addFailing(found, tenants.get(name), name, failingTenant.backlog(), /* isCritical= */ false);
     }
     addRetrying(found, meter, queue.counts().kinds().retrying());
-    addWaits(found, statuses, queue.counts().pending(), wallMillis);
+    addWaits(
+        found, statuses, queue.areAllTenantsPaused() ? 0 : queue.counts().pending(), wallMillis);
     addLongRunning(found, statuses);
+    addStalls(found);
+    addLosses(found);
     if (queue.deadLetters() > 0) {
       // A chosen dead-letter queue may contain only the messages of other queues.
       String chosen = queue.chosenDeadLetterQueue();
@@ -195,12 +209,70 @@ public final class QueueAssessment {
         queue.tenants().stream()
             .filter(status -> status.reason() == WaitReason.LANES && status.tenant().equals(name));
     addWaits(
-        found, Stream.concat(Stream.of(tenant), ofLanes).toList(), tenant.pending(), wallMillis);
+        found,
+        Stream.concat(Stream.of(tenant), ofLanes).toList(),
+        tenant.reason() == WaitReason.PAUSED ? 0 : tenant.pending(),
+        wallMillis);
     if (name.equals(queue.oldestJobTenant())) {
       addLongRunning(found, List.of(tenant));
     }
+    addStalls(found);
     found.sort(Problem.WORST_FIRST);
     return found;
+  }
+
+  /**
+   * Names the tenant that has three quarters of the failures, because its retries can outnumber the
+   * successes of all others.
+   */
+  private void addFailingQueue(List<Problem> found) {
+    long millis = meter == null ? -1 : meter.failingMillis(backlog(), nowMillis);
+    if (meter == null || millis < 0) {
+      return;
+    }
+    String summary = meter.failures() + " of the last " + meter.attempts() + " attempts failed";
+    // A tenant with a majority is the median.
+    String tenant =
+        failedTenants.stream().sorted().skip(failedTenants.size() / 2).findFirst().orElse("");
+    int own = Collections.frequency(failedTenants, tenant);
+    if (4 * own < 3 * failedTenants.size()) {
+      tenant = "";
+    } else if (!tenant.equals(NewMessage.DEFAULT_TENANT)) {
+      summary += (own == failedTenants.size() ? ", all for " : ", mostly for ") + tenant;
+    }
+    found.add(new Problem(Kind.FAILING, true, summary, tenant, "", millis));
+  }
+
+  /** A blocked lane or tenant replaces the vaguer problems that it causes. */
+  private void addStalls(List<Problem> found) {
+    found.removeIf(
+        each ->
+            (each.kind() == Kind.FAILING || each.kind() == Kind.TENANT_LIMIT)
+                && isBlocked(each.tenant()));
+    queue.stalls().forEach(stall -> found.add(StallProblems.of(stall)));
+  }
+
+  private boolean isBlocked(String tenant) {
+    return queue.stalls().stream()
+        .anyMatch(each -> each.kind() == Stall.Kind.HEAD_OF_LINE && each.tenant().equals(tenant));
+  }
+
+  /**
+   * Adds the messages that miss their normal end. Dead letters are expected to expire, or to fail
+   * again.
+   */
+  private void addLosses(List<Problem> found) {
+    if (queue.isDeadLetterQueue()) {
+      return;
+    }
+    if (expired.isOngoing(nowMillis)) {
+      String summary = counted(expired.messages(), "message has", "messages have") + " expired";
+      found.add(new Problem(Kind.EXPIRING, false, summary, nowMillis - expired.firstMillis()));
+    }
+    if (!queue.hasDeadLetterQueue() && queue.counts().kinds().retrying() > 0) {
+      String summary = "The dead-letter queue is missing, so failed messages are retried forever";
+      found.add(new Problem(Kind.NO_DEAD_LETTER_QUEUE, false, summary, 0));
+    }
   }
 
   private void addFailing(
@@ -219,9 +291,16 @@ public final class QueueAssessment {
     }
   }
 
-  /** Reports retrying messages as a fallback, because a new leader has no failure history. */
+  /**
+   * Reports the retries that an outage has left, and those of a new leader, which has no failure
+   * history.
+   */
   private static void addRetrying(List<Problem> found, @Nullable ActivityMeter of, long retrying) {
-    if (found.isEmpty() && retrying > 0 && (of == null || of.millisSince(Event.SUCCEEDED) < 0)) {
+    if (found.isEmpty()
+        && retrying > 0
+        && (of == null
+            || of.millisSince(Event.SUCCEEDED) < 0
+            || retrying >= Math.max(MANY_RETRYING, 10 * of.failuresInLastMinute()))) {
       String summary = counted(retrying, "message is", "messages are") + " retrying";
       found.add(new Problem(Kind.RETRYING, false, summary, 0));
     }
@@ -253,7 +332,11 @@ public final class QueueAssessment {
     } else {
       Map<Kind, Problem> worst = new EnumMap<>(Kind.class);
       for (TenantStatus status : statuses) {
-        Problem problem = waitOf(status, waited(status, wallMillis));
+        // A pause is deliberate, unless a failing message has caused it. That is a stall.
+        Problem problem =
+            status.reason() == WaitReason.PAUSED
+                ? null
+                : waitOf(status, waited(status, wallMillis));
         if (problem != null) {
           worst.merge(problem.kind(), problem, BinaryOperator.minBy(Problem.WORST_FIRST));
         }
@@ -327,8 +410,9 @@ public final class QueueAssessment {
   }
 
   /** Whether the tenant's deliveries are suspended, which makes its recent rate meaningless. */
-  private static boolean isPaused(TenantStatus status) {
-    return status.reason() == WaitReason.PAUSED
+  private boolean isPaused(TenantStatus status) {
+    return isBlocked(status.tenant())
+        || status.reason() == WaitReason.PAUSED
         || status.reason() == WaitReason.SHARED_LIMIT_PAUSED
         || (status.reason() == WaitReason.LANES
             && status.waitMicros() > WAIT_AT_LIMIT_MILLIS * 1_000);
@@ -353,7 +437,7 @@ public final class QueueAssessment {
         : counted(time.toSeconds(), "second", "seconds");
   }
 
-  private static String counted(long count, String one, String many) {
+  static String counted(long count, String one, String many) {
     return count + " " + (count == 1 ? one : many);
   }
 }

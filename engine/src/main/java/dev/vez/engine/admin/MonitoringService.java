@@ -1,8 +1,6 @@
 package dev.vez.engine.admin;
 
 import dev.vez.domain.catalogue.Catalogue;
-import dev.vez.domain.queue.QueueQueries;
-import dev.vez.engine.activity.Activity;
 import dev.vez.engine.activity.QueueAssessment;
 import dev.vez.engine.admission.AdminCalls;
 import dev.vez.engine.admission.DiskReserve;
@@ -112,18 +110,11 @@ public final class MonitoringService implements Monitoring {
           new RecentAnswer<>(
               nowNanos + (rankedQueues > FEW_QUEUES ? REUSE_OF_MANY_NANOS : REUSE_NANOS),
               group
-                  .<List<QueueAssessment>>ask(this::assessAll)
+                  .<List<QueueAssessment>>ask(
+                      queries -> group.assessAll(queries, queries.longestWaits()))
                   .thenApplyAsync(result -> result.map(this::rank), executor));
     }
     return ranking.answer();
-  }
-
-  private List<QueueAssessment> assessAll(QueueQueries queries) {
-    long nowMicros = group.logTimeMicros();
-    Activity activity = group.activity();
-    return queries.conditions(nowMicros).stream()
-        .map(condition -> activity.assess(queries, condition, List.of(), nowMicros / 1_000))
-        .toList();
   }
 
   private List<Ranked> rank(List<QueueAssessment> queues) {

@@ -1,11 +1,13 @@
 package dev.vez.engine.admin;
 
+import dev.vez.domain.catalogue.Catalogue;
 import dev.vez.domain.id.QueueId;
 import dev.vez.domain.queue.QueueQueries;
 import dev.vez.domain.queue.stats.FlowWait;
 import dev.vez.domain.queue.stats.LongestWaits;
 import dev.vez.domain.queue.stats.QueueCounts;
 import dev.vez.domain.queue.stats.QueueLoad;
+import dev.vez.engine.activity.QueueAssessment;
 import dev.vez.engine.catalogue.CatalogueView;
 import dev.vez.engine.delivery.QueueGroup;
 import dev.vez.ports.api.QueueStats.TenantStats;
@@ -54,7 +56,8 @@ public final class QueueMonitor {
     Map<QueueId, QueueLoad> loads = queries.loads(nowMicros);
     List<QueueReading> queues = new ArrayList<>();
     int withKeys = 0;
-    for (QueueCounts counts : queries.counts()) {
+    for (QueueAssessment queue : group.assessAll(queries, waits)) {
+      QueueCounts counts = queue.condition().counts();
       String name = catalogue.nameOf(counts.queue());
       if (name != null) {
         boolean hasTenants = counts.pending() > 0 && withKeys++ < QUEUES_WITH_TENANTS_MAX;
@@ -69,7 +72,9 @@ public final class QueueMonitor {
                 oldest(counts, oldest.get(counts.queue())),
                 hasTenants ? nextTenants(queries, counts.queue()) : List.of(),
                 loads.getOrDefault(counts.queue(), QueueLoad.NONE),
-                counts.kinds()));
+                counts.kinds(),
+                queue.condition().isDeadLetterQueue() || Catalogue.isDeadLetterName(name),
+                queue.problems(List.of(), nowMillis)));
       }
     }
     return new QueueReadings(

@@ -196,7 +196,8 @@ final class QueueStatsReader {
     if (tenant != null && statuses.getFirst().pending() > 0) {
       activity.watch(queue, tenant, nowMicros / 1_000);
     }
-    QueueCondition condition = queries.condition(queue, nowMicros).orElseThrow();
+    QueueCondition condition = queries.condition(queue, tenant, nowMicros).orElseThrow();
+    group.continueStallScan(queries);
     QueueAssessment assessment =
         activity.assess(
             queries,

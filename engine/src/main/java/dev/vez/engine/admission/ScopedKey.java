@@ -26,4 +26,10 @@ public final class ScopedKey {
     int end = scoped.indexOf(END_OF_LENGTH);
     return end < 0 ? scoped : scoped.substring(end + 1 + Integer.parseInt(scoped, 0, end, 10));
   }
+
+  /** Returns the tenant that was passed to {@link #of}. */
+  public static String tenantOf(String scoped) {
+    return scoped.substring(
+        scoped.indexOf(END_OF_LENGTH) + 1, scoped.length() - keyOf(scoped).length());
+  }
 }

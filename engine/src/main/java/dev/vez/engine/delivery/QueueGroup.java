@@ -22,11 +22,14 @@ import dev.vez.domain.message.LeasedMessage;
 import dev.vez.domain.message.MessageMetadata;
 import dev.vez.domain.queue.QueueQueries;
 import dev.vez.domain.queue.QueueStateMachine;
+import dev.vez.domain.queue.stats.LongestWaits;
+import dev.vez.domain.queue.stats.QueueCondition;
 import dev.vez.domain.record.DirectoryRecord;
 import dev.vez.domain.record.Mutation;
 import dev.vez.domain.statemachine.ApplyResult;
 import dev.vez.domain.statemachine.LogEntry;
 import dev.vez.engine.activity.Activity;
+import dev.vez.engine.activity.QueueAssessment;
 import dev.vez.engine.catalogue.PendingCatalogueCommand;
 import dev.vez.engine.catalogue.PublishedCatalogue;
 import dev.vez.engine.group.CommandRequest;
@@ -47,6 +50,7 @@ import dev.vez.ports.delivery.SettleInput;
 import dev.vez.ports.delivery.Settled;
 import dev.vez.ports.delivery.SubscribeRequest;
 import dev.vez.ports.delivery.Subscription;
+import dev.vez.ports.result.Done;
 import dev.vez.ports.result.Rejection;
 import dev.vez.ports.result.Result;
 import dev.vez.ports.runtime.SerialExecutor;
@@ -56,6 +60,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.ToIntFunction;
@@ -71,6 +76,8 @@ public final class QueueGroup {
 
   /** Approximate size of the texts in a command of the engine itself. */
   private static final int TEXT_BYTES = 400;
+
+  private static final long SCAN_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
 
   private static final Logger LOG = LoggerFactory.getLogger(QueueGroup.class);
 
@@ -224,6 +231,35 @@ public final class QueueGroup {
     return current == null ? new Activity(() -> 0, 0) : current.activity;
   }
 
+  /** Returns the state and the measurements of all queues. Must be called by a query. */
+  public List<QueueAssessment> assessAll(QueueQueries queries, LongestWaits waits) {
+    long nowMicros = logTimeMicros();
+    List<QueueCondition> conditions = queries.conditions(waits, nowMicros);
+    continueStallScan(queries);
+    return conditions.stream()
+        .map(each -> activity().assess(queries, each, List.of(), nowMicros / 1_000))
+        .toList();
+  }
+
+  /**
+   * Finishes the scan for stalls in the background, with pauses between its steps. Must be called
+   * by a query.
+   */
+  public void continueStallScan(QueueQueries queries) {
+    LeaderTerm current = leaderTerm;
+    if (current != null && !current.isScanStepScheduled && queries.stalls().isScanning()) {
+      current.isScanStepScheduled = true;
+      var _ =
+          ports
+              .timers()
+              .schedule(
+                  SCAN_PAUSE_NANOS,
+                  () -> {
+                    var _ = ask(current::scanStep);
+                  });
+    }
+  }
+
   /** Returns the first {@code max} consumers of a queue. Must be called by a query. */
   public List<ConsumerIdentity> consumers(QueueId queue, int max) {
     LeaderTerm current = leaderTerm;
@@ -360,6 +396,7 @@ public final class QueueGroup {
     final StoredMessageReader messages;
     final DeliveryEffectRunner deliveries;
     private final QueueStateMachine machine;
+    boolean isScanStepScheduled;
 
     LeaderTerm(long term, LogClock logClock, QueueStateMachine machine, StateStore store) {
       this.logClock = logClock;
@@ -394,6 +431,13 @@ public final class QueueGroup {
         replica.fail(failure);
         return Optional.empty();
       }
+    }
+
+    Done scanStep(QueueQueries queries) {
+      isScanStepScheduled = false;
+      queries.stalls().step(logTimeMicros());
+      continueStallScan(queries);
+      return Done.INSTANCE;
     }
 
     private void requireEnded(QueueId queue, MessageId message, LeaseId lease, Runnable then) {
@@ -538,6 +582,7 @@ public final class QueueGroup {
       warnings.check(applied.effects(), asked.queries()::isFull);
       current.leaseHolders.apply(applied, asked.logTimeMicros());
       current.returnedMessages.note(entry, applied);
+      current.activity.noteExpired(applied.effects());
       if (asked.queries().catalogueIndex() == entry.index()) {
         current.activity.forgetDeleted(applied.mutations());
       }

@@ -10,6 +10,9 @@ import java.util.Comparator;
  * @param tenant the tenant that is affected most; empty for none
  * @param sharedLimit the shared limit that causes the problem; empty for none
  * @param durationMillis lower bound for the age of the problem; 0 if unknown
+ * @param lane the blocked lane; empty for none
+ * @param uniqueKey the key of the batch or schedule, which was published with {@code tenant}; empty
+ *     for none
  */
 public record Problem(
     Kind kind,
@@ -17,7 +20,9 @@ public record Problem(
     String summary,
     String tenant,
     String sharedLimit,
-    long durationMillis) {
+    long durationMillis,
+    String lane,
+    String uniqueKey) {
 
   /** Critical problems first, then by kind. */
   public static final Comparator<Problem> BY_SEVERITY =
@@ -37,7 +42,13 @@ public record Problem(
     BACKUP_OLD,
     NO_WORKER,
     FAILING,
+    BLOCKED,
+    SCHEDULE_OVERDUE,
+    SCHEDULE_SKIPPING,
+    BATCH_STALLED,
     LONG_RUNNING,
+    NO_DEAD_LETTER_QUEUE,
+    EXPIRING,
     PAUSED,
     SHARED_LIMIT,
     TENANT_LIMIT,
@@ -49,5 +60,16 @@ public record Problem(
   /** Creates a problem that concerns no single tenant or shared limit. */
   public Problem(Kind kind, boolean isCritical, String summary, long durationMillis) {
     this(kind, isCritical, summary, "", "", durationMillis);
+  }
+
+  /** Creates a problem that concerns no single lane, batch or schedule. */
+  public Problem(
+      Kind kind,
+      boolean isCritical,
+      String summary,
+      String tenant,
+      String sharedLimit,
+      long durationMillis) {
+    this(kind, isCritical, summary, tenant, sharedLimit, durationMillis, "", "");
   }
 }

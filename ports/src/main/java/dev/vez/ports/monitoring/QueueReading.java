@@ -2,6 +2,7 @@ package dev.vez.ports.monitoring;
 
 import dev.vez.domain.message.DelayedCounts;
 import dev.vez.domain.queue.stats.QueueLoad;
+import dev.vez.ports.api.Problem;
 import dev.vez.ports.api.QueueStats.TenantStats;
 import java.util.List;
 import java.util.OptionalLong;
@@ -23,6 +24,8 @@ import java.util.OptionalLong;
  *     have pending messages
  * @param load the workers wanted, and the age of the oldest running job
  * @param kinds numbers of batches, schedules and kept results
+ * @param isDeadLetterQueue whether it holds dead letters, whatever its name
+ * @param problems at most one of each kind
  */
 public record QueueReading(
     String name,
@@ -34,7 +37,9 @@ public record QueueReading(
     OptionalLong oldestMillis,
     List<TenantStats> nextTenants,
     QueueLoad load,
-    DelayedCounts kinds) {
+    DelayedCounts kinds,
+    boolean isDeadLetterQueue,
+    List<Problem> problems) {
 
   public QueueReading {
     nextTenants = List.copyOf(nextTenants);

@@ -124,7 +124,8 @@ public final class ExplainResponses {
               .setPending(lane.pending())
               .setRunning(lane.leased())
               .setReason(reason(lane.reason()))
-              .setWaitedMs(lane.waitedMillis());
+              .setWaitedMs(lane.waitedMillis())
+              .setAttempts(lane.attempts());
       if (lane.waitMicros() > 0) {
         converted.setWaitMs(Math.ceilDiv(lane.waitMicros(), 1_000));
       }

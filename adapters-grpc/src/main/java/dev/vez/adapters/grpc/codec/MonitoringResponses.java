@@ -128,6 +128,8 @@ public final class MonitoringResponses {
         .setSummary(problem.summary())
         .setTenant(problem.tenant())
         .setSharedLimit(problem.sharedLimit())
+        .setLane(problem.lane())
+        .setUniqueKey(problem.uniqueKey())
         .setDurationMs(problem.durationMillis())
         .build();
   }

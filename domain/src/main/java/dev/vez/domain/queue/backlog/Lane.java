@@ -172,8 +172,16 @@ final class Lane {
     } else {
       reason = waitMicros > 0 ? WaitReason.LANE_RATE : WaitReason.TURN;
     }
-    long waitedMillis = pending == 0 ? 0 : Math.max(0, wallMillis - next().publishedAtMillis());
-    return new LanePage.Status(before.lane(), pending, leased, reason, waitMicros, waitedMillis);
+    MessageMetadata next = pending == 0 ? null : next();
+    long waitedMillis = next == null ? 0 : Math.max(0, wallMillis - next.publishedAtMillis());
+    return new LanePage.Status(
+        before.lane(),
+        pending,
+        leased,
+        reason,
+        waitMicros,
+        waitedMillis,
+        next == null ? 0 : next.attempts());
   }
 
   private MessageMetadata next() {

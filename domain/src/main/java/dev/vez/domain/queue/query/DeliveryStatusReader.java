@@ -19,6 +19,7 @@ import dev.vez.domain.queue.stats.DeliveryStatus.WaitingTenants;
 import dev.vez.domain.queue.stats.FlowWait;
 import dev.vez.domain.queue.stats.QueueCondition;
 import dev.vez.domain.queue.stats.QueueCounts;
+import dev.vez.domain.queue.stats.Stall;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
@@ -33,6 +34,7 @@ public final class DeliveryStatusReader {
 
   private static final int SHARED_LIMITS_MAX = 100;
   private static final int WAIT_LISTS_MAX = 10_000;
+  private static final int PAUSED_FLOWS_MAX = 100;
 
   private DeliveryStatusReader() {}
 
@@ -83,7 +85,11 @@ public final class DeliveryStatusReader {
    * @param nowMicros the current log time
    */
   public static QueueCondition condition(
-      GroupState group, MessageQueue queue, @Nullable FlowWait longest, long nowMicros) {
+      GroupState group,
+      MessageQueue queue,
+      @Nullable FlowWait longest,
+      List<Stall> stalls,
+      long nowMicros) {
     List<TenantStatus> tenants = new ArrayList<>();
     Flow known = longest == null ? null : queue.flow(longest.tenant());
     if (longest != null && known != null && longest.sinceMillis() != Long.MAX_VALUE) {
@@ -117,7 +123,19 @@ public final class DeliveryStatusReader {
         group.deadLetterTargets.contains(queue.id),
         oldest == null ? "" : oldest.flow.tenant,
         oldest == null ? 0 : Math.max(0, nowMicros - oldest.startMicros()) / 1_000,
-        tenants);
+        tenants,
+        queue.deadLetterQueue() != null,
+        areAllTenantsPaused(queue),
+        stalls);
+  }
+
+  private static boolean areAllTenantsPaused(MessageQueue queue) {
+    return queue.flows(1).stream().allMatch(FlowReader::isPaused)
+        && queue.flows(PAUSED_FLOWS_MAX).stream()
+                .filter(FlowReader::isPaused)
+                .mapToLong(Flow::allPending)
+                .sum()
+            == queue.allPending();
   }
 
   private static long deadLetters(MessageQueue queue) {

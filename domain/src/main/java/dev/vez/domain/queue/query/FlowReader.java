@@ -104,4 +104,9 @@ final class FlowReader {
     }
     return Math.clamp(flow.limits.capacity(nowMicros), 0, unblocked);
   }
+
+  /** Whether the tenant is paused, by its settings or for a time. */
+  static boolean isPaused(Flow flow) {
+    return flow.limits.blockedBy() == WaitReason.PAUSED;
+  }
 }

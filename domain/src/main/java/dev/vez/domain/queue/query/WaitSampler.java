@@ -122,7 +122,7 @@ public final class WaitSampler {
   }
 
   private Sampled sample(MessageQueue queue, @Nullable Sampled before, int flowsMax) {
-    Found longest = before == null ? null : refresh(before.longest);
+    Found longest = before == null ? null : longer(null, refresh(before.longest));
     Flow start = before == null || !isScheduled(before.next) ? null : before.next;
     if (start == null) {
       start = queue.firstFlow();
@@ -134,9 +134,7 @@ public final class WaitSampler {
         shortOfReads++;
         break; // Continues here next time, with new reads.
       }
-      if (longest == null || found.sinceMillis < longest.sinceMillis) {
-        longest = found;
-      }
+      longest = longer(longest, found);
       offer(found);
       Flow next = queue.flowAfter(flow);
       flow = next == null ? queue.firstFlow() : next;
@@ -157,12 +155,23 @@ public final class WaitSampler {
       if (found == null) {
         return new Sampled(longest, before.next, flow.tenant);
       }
-      if (longest == null || found.sinceMillis < longest.sinceMillis) {
-        longest = found;
-      }
+      longest = longer(longest, found);
       offer(found);
     }
     return new Sampled(longest, before.next, "");
+  }
+
+  /**
+   * A paused tenant counts as not waiting, so that it neither raises an alert nor hides another
+   * tenant.
+   */
+  private static @Nullable Found longer(@Nullable Found longest, @Nullable Found found) {
+    if (found != null && FlowReader.isPaused(found.flow)) {
+      return longest == null ? new Found(found.flow, found.first, Long.MAX_VALUE) : longest;
+    }
+    return longest == null || (found != null && found.sinceMillis < longest.sinceMillis)
+        ? found
+        : longest;
   }
 
   /** Adds a flow to the longest waits of all queues, if it is one of them. */

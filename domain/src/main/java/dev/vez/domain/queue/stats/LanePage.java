@@ -20,6 +20,7 @@ public record LanePage(List<Status> lanes, String next, long total) {
    * @param waitMicros log time until its pause ends or its rate allows a delivery, in microseconds;
    *     0 for other reasons
    * @param waitedMillis how long its next message has been pending; 0 if there is none
+   * @param attempts failed attempts of its next message
    */
   public record Status(
       String name,
@@ -27,5 +28,6 @@ public record LanePage(List<Status> lanes, String next, long total) {
       long leased,
       DeliveryStatus.WaitReason reason,
       long waitMicros,
-      long waitedMillis) {}
+      long waitedMillis,
+      int attempts) {}
 }

@@ -13,6 +13,9 @@ import java.util.List;
  * @param oldestJobMillis how long that job has been running
  * @param tenants some tenants with pending messages, including one that a limit holds back. A
  *     tenant with a blocked lane may appear a second time, with the wait of that lane
+ * @param hasDeadLetterQueue whether the queue for its dead letters exists
+ * @param areAllTenantsPaused whether all pending messages are known to belong to paused tenants
+ * @param stalls the oldest known stall of each kind
  */
 public record QueueCondition(
     QueueCounts counts,
@@ -22,7 +25,10 @@ public record QueueCondition(
     boolean isDeadLetterQueue,
     String oldestJobTenant,
     long oldestJobMillis,
-    List<DeliveryStatus.TenantStatus> tenants) {
+    List<DeliveryStatus.TenantStatus> tenants,
+    boolean hasDeadLetterQueue,
+    boolean areAllTenantsPaused,
+    List<Stall> stalls) {
 
   public QueueCondition {
     tenants = List.copyOf(tenants);

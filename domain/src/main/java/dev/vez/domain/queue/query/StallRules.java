@@ -1,0 +1,181 @@
+package dev.vez.domain.queue.query;
+
+import dev.vez.domain.id.MessageId;
+import dev.vez.domain.message.BatchRef;
+import dev.vez.domain.message.MessageMetadata;
+import dev.vez.domain.message.MessageTraits;
+import dev.vez.domain.message.RowKind;
+import dev.vez.domain.queue.backlog.Lanes;
+import dev.vez.domain.queue.state.Flow;
+import dev.vez.domain.queue.state.GroupState;
+import dev.vez.domain.queue.state.MessageQueue;
+import dev.vez.domain.queue.state.QueueTenantSettings;
+import dev.vez.domain.queue.stats.DeliveryStatus.WaitReason;
+import dev.vez.domain.queue.stats.LanePage;
+import dev.vez.domain.queue.stats.Stall;
+import dev.vez.domain.record.DelayedMessageRecord;
+import dev.vez.domain.record.KeyState;
+import dev.vez.domain.record.UniqueKeyRecord;
+import java.util.LinkedHashMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decides whether one batch, schedule, lane or flow has stalled. Methods return null if it has not.
+ */
+final class StallRules {
+
+  private static final long MINUTE_MILLIS = 60_000;
+  private static final long BATCH_IDLE_MILLIS = 60 * MINUTE_MILLIS;
+  private static final long OVERDUE_MILLIS = MINUTE_MILLIS;
+
+  // Many skips or failures are a stall at once. Fewer ones are a stall after the grace period.
+  private static final int MANY_SKIPS = 10;
+  private static final int MANY_FAILURES = 3;
+  private static final long GRACE_MILLIS = 10 * MINUTE_MILLIS;
+
+  private static final int INHERITED_MAX = 10_000;
+
+  private final GroupState group;
+
+  /**
+   * By follow-up, the log time of progress that the counts of a batch do not show: a nested batch
+   * has advanced, or a member was not due yet. Least recently updated first.
+   */
+  private final LinkedHashMap<MessageId, Long> inherited = new LinkedHashMap<>();
+
+  StallRules(GroupState group) {
+    this.group = group;
+  }
+
+  /** Checks an earlier finding against the current state. */
+  @Nullable Stall recheck(MessageQueue queue, Stall stall, long nowMicros) {
+    Flow flow = queue.flow(stall.tenant());
+    if (flow == null) {
+      return null;
+    } else if (stall.kind() != Stall.Kind.HEAD_OF_LINE) {
+      return ofKey(flow, stall.name(), null, nowMicros);
+    } else if (stall.name().isEmpty()) {
+      return ofFlow(flow, nowMicros);
+    }
+    LanePage page = Lanes.describe(flow, stall.name(), nowMicros, group.wallMillisAt(nowMicros));
+    return ofLane(flow, page.lanes().getFirst());
+  }
+
+  @Nullable Stall ofRow(Flow flow, DelayedMessageRecord row, long nowMicros) {
+    MessageTraits traits = row.message().traits();
+    if (row.kind() == RowKind.FOLLOW_UP || row.kind() == RowKind.SCHEDULE) {
+      return ofKey(flow, traits.uniqueKey(), traits.batch(), nowMicros);
+    }
+    // The timestamp of a scheduled message is its due time, unlike that of a retry or snooze.
+    if (row.message().publishedAtMillis() > group.wallMillisAt(nowMicros)) {
+      noteProgress(traits.batch(), nowMicros);
+    }
+    return null;
+  }
+
+  private @Nullable Stall ofKey(
+      Flow flow, String uniqueKey, @Nullable BatchRef outer, long nowMicros) {
+    UniqueKeyRecord key = group.reader.readUniqueKey(flow.queue.id, uniqueKey).orElse(null);
+    if (key == null || isPausedOnPurpose(flow)) {
+      return null;
+    } else if (key.state() instanceof KeyState.Schedule schedule) {
+      return schedule.isPaused() ? null : ofSchedule(key, schedule, nowMicros);
+    }
+    return key.place().kind() == RowKind.FOLLOW_UP ? ofBatch(key, outer, nowMicros) : null;
+  }
+
+  /** A batch with a short timeout stalls when half of its remaining time has passed. */
+  private @Nullable Stall ofBatch(UniqueKeyRecord key, @Nullable BatchRef outer, long nowMicros) {
+    KeyState.Batch batch = KeyState.Batch.of(key.state());
+    long progressMicros =
+        Math.max(
+            batch.progressMicros() == 0 ? openedMicros(key) : batch.progressMicros(),
+            inherited.getOrDefault(key.message(), 0L));
+    noteProgress(outer, progressMicros);
+    long idleMillis = (nowMicros - progressMicros) / 1_000;
+    long leftMillis = (key.place().micros() - nowMicros) / 1_000;
+    return batch.isCancelled() || idleMillis < Math.min(BATCH_IDLE_MILLIS, leftMillis)
+        ? null
+        : new Stall(
+            Stall.Kind.BATCH,
+            key.tenant(),
+            key.uniqueKey(),
+            batch.counts().unfinished(),
+            idleMillis);
+  }
+
+  private long openedMicros(UniqueKeyRecord key) {
+    long due = key.place().micros();
+    return group
+        .reader
+        .readDelayed(key.queue(), key.tenant(), due, key.position(), due, 1)
+        .getFirst()
+        .message()
+        .traits()
+        .sinceMicros();
+  }
+
+  private void noteProgress(@Nullable BatchRef batch, long micros) {
+    if (batch != null) {
+      inherited.putLast(batch.id(), Math.max(micros, inherited.getOrDefault(batch.id(), 0L)));
+      if (inherited.size() > INHERITED_MAX) {
+        inherited.pollFirstEntry();
+      }
+    }
+  }
+
+  private @Nullable Stall ofSchedule(
+      UniqueKeyRecord key, KeyState.Schedule schedule, long nowMicros) {
+    long lateMillis = (nowMicros - schedule.dueMicros()) / 1_000;
+    if (lateMillis >= OVERDUE_MILLIS) {
+      return new Stall(Stall.Kind.OVERDUE_SCHEDULE, key.tenant(), key.uniqueKey(), 0, lateMillis);
+    }
+    KeyState.Schedule.Runs runs = schedule.runs();
+    long millis = Math.max(0, group.wallMillisAt(nowMicros) - runs.lastMillis());
+    return runs.skippedInRow() >= (millis < GRACE_MILLIS ? MANY_SKIPS : 2)
+            && group.reader.hasPayload(key.queue(), runs.last())
+        ? new Stall(
+            Stall.Kind.SKIPPING_SCHEDULE,
+            key.tenant(),
+            key.uniqueKey(),
+            runs.skippedInRow(),
+            millis)
+        : null;
+  }
+
+  @Nullable Stall ofLane(Flow flow, LanePage.Status lane) {
+    return lane.reason() == WaitReason.LANE_PAUSED
+        ? ofHead(flow, lane.name(), lane.attempts(), lane.waitedMillis())
+        : null;
+  }
+
+  @Nullable Stall ofFlow(Flow flow, long nowMicros) {
+    MessageMetadata head =
+        FlowReader.isPaused(flow) && flow.pending() > 0 ? FlowReader.readNext(flow) : null;
+    return head == null
+        ? null
+        : ofHead(
+            flow,
+            "",
+            head.attempts(),
+            Math.max(0, group.wallMillisAt(nowMicros) - head.publishedAtMillis()));
+  }
+
+  private static @Nullable Stall ofHead(Flow flow, String lane, int failures, long millis) {
+    return failures >= (millis < GRACE_MILLIS ? MANY_FAILURES : 1) && !isPausedOnPurpose(flow)
+        ? new Stall(Stall.Kind.HEAD_OF_LINE, flow.tenant, lane, failures, millis)
+        : null;
+  }
+
+  /** A timed pause counts as deliberate unless the next message has failed. */
+  private static boolean isPausedOnPurpose(Flow flow) {
+    QueueTenantSettings settings = flow.queue.tenantSettings;
+    if (settings.isPaused() || settings.get(flow.tenant).isPaused()) {
+      return true;
+    } else if (!FlowReader.isPaused(flow)) {
+      return false;
+    }
+    MessageMetadata head = FlowReader.readNext(flow);
+    return head == null || head.attempts() == 0;
+  }
+}
