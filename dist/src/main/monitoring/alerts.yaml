@@ -14,6 +14,19 @@ groups:
           description: Prometheus cannot scrape this node. In a cluster, the other nodes serve its queues.
           runbook_url: docs/operations.md#vezdown
 
+      - alert: VezAbsent
+        # A pod that service discovery has dropped has no "up" series, so VezDown misses it.
+        expr: |-
+          count by (job) (last_over_time(vez_node_serving[7d]))
+            unless count by (job) (up and on (job, instance) last_over_time(vez_node_serving[1d]))
+        for: 5m
+        labels:
+          severity: critical
+        annotations:
+          summary: All nodes of {{ $labels.job }} have disappeared
+          description: Prometheus no longer finds any node, so no other alert can fire.
+          runbook_url: docs/operations.md#vezabsent
+
       - alert: VezNotServing
         expr: vez_node_serving == 0
         for: 1m
@@ -150,8 +163,7 @@ groups:
           runbook_url: docs/operations.md#vezqueuestuck
 
       - alert: VezQueueWithoutWorker
-        expr: |-
-          vez_queue_oldest_pending_age_seconds{queue!~".*\\.dlq"} > 900 and vez_queue_workers == 0
+        expr: vez_queue_oldest_pending_age_seconds > 900 and vez_queue_workers == 0 unless vez_queue_dead_letters
         for: 5m
         labels:
           severity: warning
@@ -159,6 +171,18 @@ groups:
           summary: Queue {{ $labels.queue }} has pending messages, but no workers
           description: The oldest message has been waiting for {{ $value | humanizeDuration }}.
           runbook_url: docs/operations.md#vezqueuewithoutworker
+
+      - alert: VezMessagesWaitLong
+        expr: |-
+          max by (job, queue) (
+            vez_queue_oldest_pending_age_seconds > 4 * 3600 and vez_queue_workers > 0 unless vez_queue_dead_letters)
+        for: 15m
+        labels:
+          severity: warning
+        annotations:
+          summary: Messages in queue {{ $labels.queue }} have been waiting for hours
+          description: The oldest message has been waiting for {{ $value | humanizeDuration }}, for a worker or a limit.
+          runbook_url: docs/operations.md#vezmessageswaitlong
 
       - alert: VezJobRunsLong
         # Workers extend the lease of a hung handler forever, unless the queue has a timeout_ms.
@@ -193,8 +217,93 @@ groups:
           description: '{{ $value | printf "%.0f" }} attempts failed in the last 30 minutes, and failures outnumber successes.'
           runbook_url: docs/operations.md#vezhighfailurerate
 
+      - alert: VezTenantFailing
+        expr: |-
+          max by (job, queue) (vez_queue_problem_age_seconds{kind="failing"})
+            unless on (job, queue) ALERTS{alertname="VezHighFailureRate"}
+        for: 15m
+        labels:
+          severity: warning
+        annotations:
+          summary: Most attempts of a tenant in queue {{ $labels.queue }} are failing
+          description: They have been failing for {{ $value | humanizeDuration }}.
+          runbook_url: docs/operations.md#veztenantfailing
+
+      - alert: VezRetriesWaiting
+        expr: |-
+          max by (job, queue) (vez_queue_retrying) >= 100
+            and max by (job, queue) (vez_queue_problem_age_seconds{kind="retrying"})
+        for: 30m
+        labels:
+          severity: warning
+        annotations:
+          summary: Many jobs in queue {{ $labels.queue }} are waiting for their next attempt
+          description: '{{ $value }} jobs are in their retry delay, although few attempts fail now.'
+          runbook_url: docs/operations.md#vezretrieswaiting
+
+      - alert: VezLaneBlocked
+        # The range bridges the attempts of the message, and leader changes.
+        expr: max by (job, queue) (max_over_time(vez_queue_problem_age_seconds{kind="blocked"}[3m])) > 900
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: A failing message blocks a lane or tenant in queue {{ $labels.queue }}
+          description: The message has been waiting for {{ $value | humanizeDuration }}.
+          runbook_url: docs/operations.md#vezlaneblocked
+
+      - alert: VezBatchStalled
+        expr: max by (job, queue) (max_over_time(vez_queue_problem_age_seconds{kind="batch_stalled"}[3m]))
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: A batch in queue {{ $labels.queue }} has stalled
+          description: The batch has made no progress for {{ $value | humanizeDuration }}.
+          runbook_url: docs/operations.md#vezbatchstalled
+
+      - alert: VezScheduleSkipping
+        expr: max by (job, queue) (max_over_time(vez_queue_problem_age_seconds{kind="schedule_skipping"}[3m])) > 600
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: A schedule in queue {{ $labels.queue }} keeps skipping its runs
+          description: Its last run has not ended after {{ $value | humanizeDuration }}.
+          runbook_url: docs/operations.md#vezscheduleskipping
+
+      - alert: VezScheduleOverdue
+        expr: max by (job, queue) (max_over_time(vez_queue_problem_age_seconds{kind="schedule_overdue"}[3m]))
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: A schedule in queue {{ $labels.queue }} cannot start its run
+          description: The run was due {{ $value | humanizeDuration }} ago.
+          runbook_url: docs/operations.md#vezscheduleoverdue
+
+      - alert: VezMessagesExpiring
+        expr: max by (job, queue) (vez_queue_problem_age_seconds{kind="expiring"})
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: Messages in queue {{ $labels.queue }} are expiring
+          description: They reached the end of their time to live, and will never run.
+          runbook_url: docs/operations.md#vezmessagesexpiring
+
+      - alert: VezDeadLetterQueueMissing
+        expr: max by (job, queue) (max_over_time(vez_queue_problem_age_seconds{kind="no_dead_letter_queue"}[3m]))
+        for: 15m
+        labels:
+          severity: warning
+        annotations:
+          summary: Queue {{ $labels.queue }} has no dead-letter queue
+          description: Messages that have used up their attempts are retried forever.
+          runbook_url: docs/operations.md#vezdeadletterqueuemissing
+
       - alert: VezDeadLetters
-        expr: sum by (job, queue) (vez_queue_depth{queue=~".+\\.dlq"}) > 0
+        expr: sum by (job, queue) (vez_queue_dead_letters) > 0
         labels:
           severity: warning
         annotations:

@@ -69,7 +69,7 @@ tests:
         values: '0x180'
       - series: 'vez_queue_workers{job="vez", instance="a:9464", queue="orders.dlq"}'
         values: '0x180'
-      - series: 'vez_queue_depth{job="vez", instance="a:9464", queue="orders.dlq"}'
+      - series: 'vez_queue_dead_letters{job="vez", instance="a:9464", queue="orders.dlq"}'
         values: '0x180'
       - series: 'vez_queue_oldest_pending_age_seconds{job="vez", instance="a:9464", queue="idle"}'
         values: '0x180'
@@ -116,6 +116,8 @@ tests:
   - name: VezNotServing
     interval: 1m
     input_series:
+      - series: 'up{job="vez", instance="a:9464"}'
+        values: '1x25'
       - series: 'vez_node_serving{job="vez", instance="a:9464"}'
         values: '1x5 0x20'
     promql_expr_test:
@@ -448,7 +450,7 @@ tests:
   - name: VezDeadLetters
     interval: 1m
     input_series:
-      - series: 'vez_queue_depth{job="vez", instance="a:9464", queue="orders.dlq"}'
+      - series: 'vez_queue_dead_letters{job="vez", instance="a:9464", queue="orders.dlq"}'
         values: '0x5 2x10'
     promql_expr_test:
       - expr: count by (alertname) (ALERTS{alertstate="firing"})
@@ -515,3 +517,416 @@ tests:
         exp_samples:
           - labels: '{alertname="VezOutboxRejectedRows"}'
             value: 1
+
+  - name: VezAbsent
+    interval: 1m
+    input_series:
+      - series: 'up{job="vez", instance="a:9464"}'
+        values: '1x5 stale'
+      - series: 'vez_node_serving{job="vez", instance="a:9464"}'
+        values: '1x5 stale'
+      - series: 'up{job="vez", instance="another-program"}'
+        values: '1x60'
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 60m
+        exp_samples:
+          - labels: '{alertname="VezAbsent"}'
+            value: 1
+
+  - name: VezMessagesWaitLong
+    interval: 1m
+    input_series:
+      - series: 'vez_queue_oldest_pending_age_seconds{job="vez", instance="a:9464", queue="orders"}'
+        values: '36000+60x60'
+      - series: 'vez_queue_workers{job="vez", instance="a:9464", queue="orders"}'
+        values: '2x60'
+      - series: 'vez_messages_delivered_total{job="vez", instance="a:9464", queue="orders"}'
+        values: '0+1x60'
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 60m
+        exp_samples:
+          - labels: '{alertname="VezMessagesWaitLong"}'
+            value: 1
+
+  - name: VezDeadLetters in a queue with any name
+    interval: 1m
+    input_series:
+      - series: 'vez_queue_dead_letters{job="vez", instance="a:9464", queue="orders-dlq"}'
+        values: '0+1x60'
+      - series: 'vez_queue_oldest_pending_age_seconds{job="vez", instance="a:9464", queue="orders-dlq"}'
+        values: '36000+60x60'
+      - series: 'vez_queue_workers{job="vez", instance="a:9464", queue="orders-dlq"}'
+        values: '0x60'
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 60m
+        exp_samples:
+          - labels: '{alertname="VezDeadLetters"}'
+            value: 1
+
+  - name: VezTenantFailing
+    interval: 1m
+    input_series:
+      - series: 'vez_queue_problem_age_seconds{job="vez", instance="a:9464", queue="orders", kind="failing"}'
+        values: '0+60x60'
+      - series: 'vez_messages_acked_total{job="vez", instance="a:9464", queue="orders"}'
+        values: '0+100x60'
+      - series: 'vez_messages_nacked_total{job="vez", instance="a:9464", queue="orders"}'
+        values: '0+5x60'
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 60m
+        exp_samples:
+          - labels: '{alertname="VezTenantFailing"}'
+            value: 1
+
+  - name: VezRetriesWaiting
+    interval: 1m
+    input_series:
+      - series: 'vez_queue_problem_age_seconds{job="vez", instance="a:9464", queue="orders", kind="retrying"}'
+        values: '0x60'
+      - series: 'vez_queue_retrying{job="vez", instance="a:9464", queue="orders"}'
+        values: '441x60'
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 60m
+        exp_samples:
+          - labels: '{alertname="VezRetriesWaiting"}'
+            value: 1
+
+  - name: VezLaneBlocked
+    interval: 1m
+    input_series:
+      - series: 'vez_queue_problem_age_seconds{job="vez", instance="a:9464", queue="orders", kind="blocked"}'
+        values: '0+60x57 stale 3540 3600'
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 60m
+        exp_samples:
+          - labels: '{alertname="VezLaneBlocked"}'
+            value: 1
+
+  - name: VezBatchStalled
+    interval: 1m
+    input_series:
+      - series: 'vez_queue_problem_age_seconds{job="vez", instance="a:9464", queue="orders", kind="batch_stalled"}'
+        values: '60+60x60'
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 60m
+        exp_samples:
+          - labels: '{alertname="VezBatchStalled"}'
+            value: 1
+
+  - name: VezScheduleSkipping
+    interval: 1m
+    input_series:
+      - series: 'vez_queue_problem_age_seconds{job="vez", instance="a:9464", queue="orders", kind="schedule_skipping"}'
+        values: '60+60x60'
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 60m
+        exp_samples:
+          - labels: '{alertname="VezScheduleSkipping"}'
+            value: 1
+
+  - name: VezScheduleOverdue
+    interval: 1m
+    input_series:
+      - series: 'vez_queue_problem_age_seconds{job="vez", instance="a:9464", queue="orders", kind="schedule_overdue"}'
+        values: '60+60x60'
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 60m
+        exp_samples:
+          - labels: '{alertname="VezScheduleOverdue"}'
+            value: 1
+
+  - name: VezMessagesExpiring
+    interval: 1m
+    input_series:
+      - series: 'vez_queue_problem_age_seconds{job="vez", instance="a:9464", queue="orders", kind="expiring"}'
+        values: '60+60x60'
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 60m
+        exp_samples:
+          - labels: '{alertname="VezMessagesExpiring"}'
+            value: 1
+
+  - name: VezDeadLetterQueueMissing
+    interval: 1m
+    input_series:
+      - series: 'vez_queue_problem_age_seconds{job="vez", instance="a:9464", queue="orders", kind="no_dead_letter_queue"}'
+        values: '0x60'
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 60m
+        exp_samples:
+          - labels: '{alertname="VezDeadLetterQueueMissing"}'
+            value: 1
+
+  # For each alert, a harmless case that resembles it. No alert may fire within an hour.
+  - name: VezDown stays silent during a restart
+    interval: 1m
+    input_series:
+      - series: 'up{job="vez", instance="a:9464"}'
+        values: '1x9 0 1x50'
+      - series: 'vez_node_serving{job="vez", instance="a:9464"}'
+        values: '1x9 stale 1x50'
+    promql_expr_test: &silence
+      - expr: max_over_time(ALERTS{alertstate="firing"}[1h])
+        eval_time: 60m
+        exp_samples: []
+
+  - name: VezAbsent stays silent when a pod is replaced
+    interval: 1m
+    input_series:
+      - series: 'up{job="vez", instance="a:9464"}'
+        values: '1x9 stale'
+      - series: 'vez_node_serving{job="vez", instance="a:9464"}'
+        values: '1x9 stale'
+      - series: 'up{job="vez", instance="b:9464"}'
+        values: '_x12 1x50'
+      - series: 'vez_node_serving{job="vez", instance="b:9464"}'
+        values: '_x12 1x50'
+    promql_expr_test: *silence
+
+  - name: VezNotServing stays silent during an election
+    interval: 1m
+    input_series:
+      - series: 'up{job="vez", instance="a:9464"}'
+        values: '1x60'
+      - series: 'vez_node_serving{job="vez", instance="a:9464"}'
+        values: '1x9 0 1x50'
+    promql_expr_test: *silence
+
+  - name: VezNoLeader stays silent after a failover
+    interval: 1m
+    input_series:
+      - series: 'vez_raft_leader{job="vez", instance="a:9464"}'
+        values: '1x9 0x51'
+      - series: 'vez_raft_leader{job="vez", instance="b:9464"}'
+        values: '0x10 1x50'
+    promql_expr_test: *silence
+
+  - name: VezLeaderChanges stays silent during a rolling update
+    interval: 1m
+    input_series:
+      - series: 'vez_raft_leader_changes_total{job="vez", instance="a:9464"}'
+        values: '1+1x5 6x55'
+    promql_expr_test: *silence
+
+  - name: VezReplicationLag stays silent for a minute of lag
+    interval: 1m
+    input_series:
+      - series: 'vez_raft_applied_index{job="vez", instance="a:9464"}'
+        values: '100+100x60'
+      - series: 'vez_raft_applied_index{job="vez", instance="b:9464"}'
+        values: '0+100x60'
+    promql_expr_test: *silence
+
+  - name: VezReplicasDiverged stays silent for equal replicas
+    interval: 1m
+    input_series:
+      - series: 'vez_raft_diverged{job="vez", instance="a:9464"}'
+        values: '0x60'
+    promql_expr_test: *silence
+
+  - name: VezDiskFull stays silent just above the reserve
+    interval: 1m
+    input_series:
+      - series: 'vez_disk_free_bytes{job="vez", instance="a:9464"}'
+        values: '540x60'
+      - series: 'vez_disk_reserve_bytes{job="vez", instance="a:9464"}'
+        values: '536x60'
+    promql_expr_test: *silence
+
+  - name: VezDiskFillsUp stays silent for slow growth
+    interval: 1m
+    input_series:
+      - series: 'vez_disk_free_bytes{job="vez", instance="a:9464"}'
+        values: '9000-20x60'
+      - series: 'vez_disk_reserve_bytes{job="vez", instance="a:9464"}'
+        values: '536x60'
+    promql_expr_test: *silence
+
+  - name: VezSlowCommits stays silent for rare outliers
+    interval: 1m
+    input_series:
+      - series: 'vez_commit_latency_seconds_bucket{job="vez", instance="a:9464", le="0.5"}'
+        values: '0+995x60'
+      - series: 'vez_commit_latency_seconds_bucket{job="vez", instance="a:9464", le="1"}'
+        values: '0+1000x60'
+      - series: 'vez_commit_latency_seconds_bucket{job="vez", instance="a:9464", le="+Inf"}'
+        values: '0+1000x60'
+    promql_expr_test: *silence
+
+  - name: VezMemoryLow stays silent between garbage collections
+    interval: 1m
+    input_series:
+      - series: 'vez_memory_used_bytes{job="vez", instance="a:9464"}'
+        values: '300 950x7 300 950x7 300'
+      - series: 'vez_memory_limit_bytes{job="vez", instance="a:9464"}'
+        values: '1000x60'
+    promql_expr_test: *silence
+
+  - name: VezBackupOld stays silent for the backup of yesterday
+    interval: 1m
+    input_series:
+      - series: 'vez_backup_latest_seconds{job="vez", instance="a:9464"}'
+        values: '-100000x60'
+    promql_expr_test: *silence
+
+  - name: VezCertificateExpires stays silent with 15 days left
+    interval: 1m
+    input_series:
+      - series: 'vez_certificate_expiry_seconds{job="vez", instance="a:9464"}'
+        values: '1296000x60'
+    promql_expr_test: *silence
+
+  - name: VezQueueStuck stays silent while messages are delivered
+    interval: 1m
+    input_series:
+      - series: 'vez_queue_oldest_pending_age_seconds{job="vez", instance="a:9464", queue="orders"}'
+        values: '0+60x60'
+      - series: 'vez_queue_workers{job="vez", instance="a:9464", queue="orders"}'
+        values: '2x60'
+      - series: 'vez_messages_delivered_total{job="vez", instance="a:9464", queue="orders"}'
+        values: '0+1x60'
+    promql_expr_test: *silence
+
+  - name: VezQueueWithoutWorker stays silent while workers scale up from zero
+    interval: 1m
+    input_series:
+      - series: 'vez_queue_oldest_pending_age_seconds{job="vez", instance="a:9464", queue="orders"}'
+        values: '0+60x10 0x50'
+      - series: 'vez_queue_workers{job="vez", instance="a:9464", queue="orders"}'
+        values: '0x10 1x50'
+    promql_expr_test: *silence
+
+  - name: VezMessagesWaitLong stays silent for a backlog of three hours
+    interval: 1m
+    input_series:
+      - series: 'vez_queue_oldest_pending_age_seconds{job="vez", instance="a:9464", queue="orders"}'
+        values: '10800x60'
+      - series: 'vez_queue_workers{job="vez", instance="a:9464", queue="orders"}'
+        values: '2x60'
+      - series: 'vez_messages_delivered_total{job="vez", instance="a:9464", queue="orders"}'
+        values: '0+1x60'
+    promql_expr_test: *silence
+
+  - name: VezJobRunsLong stays silent for a job of 50 minutes
+    interval: 1m
+    input_series:
+      - series: 'vez_queue_oldest_running_age_seconds{job="vez", instance="a:9464", queue="orders"}'
+        values: '0+60x50 0x10'
+    promql_expr_test: *silence
+
+  - name: VezHighFailureRate stays silent while most attempts succeed
+    interval: 1m
+    input_series:
+      - series: 'vez_messages_acked_total{job="vez", instance="a:9464", queue="orders"}'
+        values: '0+100x60'
+      - series: 'vez_messages_nacked_total{job="vez", instance="a:9464", queue="orders"}'
+        values: '0+60x60'
+    promql_expr_test: *silence
+
+  - name: VezTenantFailing stays silent for a short outage
+    interval: 1m
+    input_series:
+      - series: 'vez_queue_problem_age_seconds{job="vez", instance="a:9464", queue="orders", kind="failing"}'
+        values: '0+60x10 stale'
+    promql_expr_test: *silence
+
+  - name: VezRetriesWaiting stays silent for a few retries
+    interval: 1m
+    input_series:
+      - series: 'vez_queue_problem_age_seconds{job="vez", instance="a:9464", queue="orders", kind="retrying"}'
+        values: '0x60'
+      - series: 'vez_queue_retrying{job="vez", instance="a:9464", queue="orders"}'
+        values: '3x60'
+    promql_expr_test: *silence
+
+  - name: VezLaneBlocked stays silent if a retry soon succeeds
+    interval: 1m
+    input_series:
+      - series: 'vez_queue_problem_age_seconds{job="vez", instance="a:9464", queue="orders", kind="blocked"}'
+        values: '0+60x12 stale'
+    promql_expr_test: *silence
+
+  - name: VezBatchStalled stays silent if the batch moves on
+    interval: 1m
+    input_series:
+      - series: 'vez_queue_problem_age_seconds{job="vez", instance="a:9464", queue="orders", kind="batch_stalled"}'
+        values: '3600 stale'
+    promql_expr_test: *silence
+
+  - name: VezScheduleSkipping stays silent for one slow run
+    interval: 1m
+    input_series:
+      - series: 'vez_queue_problem_age_seconds{job="vez", instance="a:9464", queue="orders", kind="schedule_skipping"}'
+        values: '0+60x9 stale'
+    promql_expr_test: *silence
+
+  - name: VezScheduleOverdue stays silent while schedules catch up after downtime
+    interval: 1m
+    input_series:
+      - series: 'vez_queue_problem_age_seconds{job="vez", instance="a:9464", queue="orders", kind="schedule_overdue"}'
+        values: '7200 stale'
+    promql_expr_test: *silence
+
+  - name: VezMessagesExpiring stays silent for messages that only wait
+    interval: 1m
+    input_series:
+      - series: 'vez_queue_problem_age_seconds{job="vez", instance="a:9464", queue="orders", kind="backlog"}'
+        values: '60x60'
+    promql_expr_test: *silence
+
+  - name: VezDeadLetterQueueMissing stays silent while the queue is recreated
+    interval: 1m
+    input_series:
+      - series: 'vez_queue_problem_age_seconds{job="vez", instance="a:9464", queue="orders", kind="no_dead_letter_queue"}'
+        values: '0x5 stale'
+    promql_expr_test: *silence
+
+  - name: VezDeadLetters stays silent for an empty dead-letter queue
+    interval: 1m
+    input_series:
+      - series: 'vez_queue_dead_letters{job="vez", instance="a:9464", queue="orders-dlq"}'
+        values: '0x60'
+      - series: 'vez_queue_depth{job="vez", instance="a:9464", queue="orders"}'
+        values: '500x60'
+    promql_expr_test: *silence
+
+  - name: VezScriptErrors stays silent for a single error
+    interval: 1m
+    input_series:
+      - series: 'vez_lua_errors_total{job="vez", instance="a:9464", queue="orders"}'
+        values: '1x9 2x51'
+    promql_expr_test: *silence
+
+  - name: VezOutboxDown stays silent while one relay is healthy
+    interval: 1m
+    input_series:
+      - series: 'vez_outbox_healthy{job="vez", instance="a:9464"}'
+        values: '1x5 0x55'
+      - series: 'vez_outbox_healthy{job="vez", instance="b:9464"}'
+        values: '1x60'
+    promql_expr_test: *silence
+
+  - name: VezOutboxDelayed stays silent for a burst
+    interval: 1m
+    input_series:
+      - series: 'vez_outbox_oldest_row_age_seconds{job="vez", instance="a:9464"}'
+        values: '0x9 90 0x50'
+    promql_expr_test: *silence
+
+  - name: VezOutboxRejectedRows stays silent for a row that is repaired at once
+    interval: 1m
+    input_series:
+      - series: 'vez_outbox_rejected_rows{job="vez", instance="a:9464"}'
+        values: '0x9 1 0x50'
+    promql_expr_test: *silence
