@@ -63,12 +63,14 @@ public final class HttpServer implements AutoCloseable {
    *     attributes of a gRPC connection: remote and local address, and the TLS session if there is
    *     one
    * @param isKeyRequired whether the broker requires API keys
+   * @param hasCaughtUp whether the node has caught up since its start, for {@code /ready}
    * @param metrics what {@code /metrics} shows
    */
   public HttpServer(
       HttpServerSettings settings,
       Function<Attributes, Channel> broker,
       BooleanSupplier isKeyRequired,
+      BooleanSupplier hasCaughtUp,
       PrometheusRegistry metrics) {
     QueuedThreadPool threads = new QueuedThreadPool(THREADS_MAX, 1);
     threads.setName("http");
@@ -93,7 +95,7 @@ public final class HttpServer implements AutoCloseable {
             new Handler.Sequence(
                 new ForeignPageHandler(isKeyRequired),
                 new MetricsHandler(metrics, settings.metricsToken(), reader),
-                new HealthHandler(calls),
+                new HealthHandler(calls, hasCaughtUp),
                 new ApiHandler(calls, reader),
                 new SqsHandler(calls, reader),
                 new ConsoleHandler(calls, settings.hasConsoleActions()))));

@@ -139,6 +139,7 @@ final class TransportModule {
   @Singleton
   static Optional<HttpServer> http(
       Config config,
+      Node node,
       GrpcServer server,
       ClientAccess access,
       Optional<ServerCertificate> certificate,
@@ -161,6 +162,7 @@ final class TransportModule {
                         config.get(ConfigKeys.REQUEST_BYTES)),
                     server::channelFor,
                     access::isKeyRequired,
+                    node::hasCaughtUp,
                     telemetry.prometheus()));
   }
 

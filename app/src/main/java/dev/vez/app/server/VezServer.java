@@ -143,6 +143,7 @@ public final class VezServer implements AutoCloseable {
             config.get(ConfigKeys.DISK_RESERVE_BYTES)),
         GrpcServer::directBytes,
         GrpcServer.directBytesMax());
+    parts.node().watchReadiness();
     listen(parts);
     parts
         .health()

@@ -187,7 +187,7 @@ final class NamedGroups {
   /**
    * Who leads a named group. The local replica learns of a new leader before its report arrives.
    */
-  private GroupStatus statusOf(GroupId group) {
+  GroupStatus statusOf(GroupId group) {
     HostedReplica local = replicas.find(group.number());
     long ownTerm = local == null ? 0 : local.leaderTerm();
     long reported = leaders.getOrDefault(group.number(), node.nodeId());

@@ -75,6 +75,7 @@ public final class Node {
   private final PublishedCatalogue catalogue;
   private final NamedGroups groups;
   private final GroupAdminService groupAdmin;
+  private final Readiness readiness;
   private final ApiKeyChanges localApiKeys;
   private final CompletableFuture<Void> ready = new CompletableFuture<>();
 
@@ -134,6 +135,7 @@ public final class Node {
             host,
             this::refreshCatalogue,
             heldCalls);
+    readiness = new Readiness(groups, resources);
     groupAdmin =
         new GroupAdminService(
             groups, new GroupStatusReader(groups, ports.timers()), options.groupsMax());
@@ -328,6 +330,16 @@ public final class Node {
         && catalogue.members().addressOf(leader).isEmpty();
   }
 
+  /** Starts to check for {@link #hasCaughtUp}. Must be called only once, after {@link #start}. */
+  public void watchReadiness() {
+    readiness.watch();
+  }
+
+  /** Whether this node has caught up in all its groups at some time since its start. */
+  public boolean hasCaughtUp() {
+    return readiness.hasCaughtUp();
+  }
+
   /** Current state of this node, for metrics. */
   public NodeMonitor monitor() {
     return new NodeReadings(this, resources);
@@ -383,6 +395,7 @@ public final class Node {
   public CompletionStage<Void> stop() {
     ready.completeExceptionally(
         new IllegalStateException("The node was stopped before it was ready"));
+    readiness.stop();
     if (cluster != null) {
       cluster.stop();
     }

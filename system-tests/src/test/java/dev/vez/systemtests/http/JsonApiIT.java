@@ -390,6 +390,7 @@ final class JsonApiIT {
       assertThat(rejected.statusCode()).isEqualTo(401);
       assertThat(rejected.body()).contains("\"reason\":\"UNAUTHENTICATED\"");
       assertThat(stranger.get("/health").statusCode()).isEqualTo(200);
+      assertThat(stranger.get("/ready").statusCode()).isEqualTo(200);
 
       client.call(CREATE_QUEUE, "{'name': 'jobs'}");
     }

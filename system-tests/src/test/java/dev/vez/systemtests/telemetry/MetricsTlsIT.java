@@ -82,6 +82,7 @@ final class MetricsTlsIT {
               throw new AssertionError("Expected no calls");
             },
             () -> true,
+            () -> true,
             new PrometheusRegistry())) {
       server.start();
       assertThat(certificateOf(get("https", ""))).isEqualTo(first);
