@@ -1,4 +1,4 @@
-# Number of brokers: 1, or 3 or 5 for a cluster.
+# Number of brokers: 1, or 3 or more for a cluster. Two would fail if either of them does.
 # Change it with helm upgrade, not with kubectl scale: each node has its own configuration file.
 replicas: 3
 
@@ -26,6 +26,11 @@ cluster:
   # instead of creating a new cluster.
   formed: false
 
+groups:
+  # Maximum number of Raft groups besides "default", up to 32: docs/groups.md
+  # More than 8 need more memory, and memory.store_bytes in "config".
+  max: 0
+
 tls:
   # Secret of the type kubernetes.io/tls, for example from cert-manager. Names of the certificate:
   # RELEASE-vez, RELEASE-vez.NAMESPACE.svc and *.RELEASE-vez-nodes.NAMESPACE.svc
@@ -34,7 +39,7 @@ tls:
   requireClientCertificates: false
 
 # More configuration, in TOML. All keys: docs/configuration.md
-# The chart writes the sections server, http, tls and cluster itself: set their keys by extraEnv,
+# The chart writes the sections server, http, tls, cluster and groups itself: set their keys by extraEnv,
 # for example VEZ_CLUSTER_ELECTION_TIMEOUT_MS.
 config: ""
 #  [queue]
@@ -59,6 +64,34 @@ persistence:
   # The default class if empty. Use local SSDs: an enqueue waits for the disk.
   storageClass: ""
   size: 20Gi
+
+# Creates backups on a schedule: docs/backup.md
+backup:
+  # s3://BUCKET/PREFIX, or a folder below /backups if claim is set. Without it, there are no backups.
+  to: ""
+  # In the format of a CronJob.
+  schedule: "0 * * * *"
+  # Number of backups to keep. Older ones are deleted after each successful backup.
+  keep: 48
+  # A backup that takes longer is stopped, so that it cannot block the next ones.
+  timeoutSeconds: 21600
+  # Name of a Secret with environment variables, such as AWS_REGION and AWS_ACCESS_KEY_ID.
+  envSecret: ""
+  # A service account whose role may list, read, write and delete in the bucket.
+  serviceAccount: ""
+  # A PersistentVolumeClaim that is mounted at /backups.
+  claim: ""
+  # A Secret with the brokers' ca.crt, and with tls.crt and tls.key if they require client certificates.
+  # Without it, the job trusts ca.crt of tls.existingSecret.
+  tlsSecret: ""
+  # More arguments of "vez backup create".
+  extraArgs: []
+  resources:
+    requests:
+      cpu: 250m
+      memory: 512Mi
+    limits:
+      memory: 512Mi
 
 # Restores a backup into a new release. While "from" is set, no broker runs. The steps: docs/backup.md
 restore:
@@ -121,3 +154,6 @@ nodeSelector: {}
 tolerations: []
 # By default, the brokers prefer different machines.
 affinity: {}
+# Spreads the brokers evenly over zones: preferred, required or none.
+# With "required", a pod stays pending instead of joining a zone that has its share.
+zones: preferred

@@ -23,3 +23,8 @@ helm.sh/chart: {{ printf "%s-%s" .Chart.Name .Chart.Version | replace "+" "_" }}
 {{- define "vez.secret" -}}
 {{ required "Create a Secret and set its name as the value \"secret\"; see values.yaml" .Values.secret }}
 {{- end }}
+
+{{/* The address of the brokers for clients. */}}
+{{- define "vez.address" -}}
+{{ ternary "http" "https" (empty .Values.tls.existingSecret) }}://{{ include "vez.name" . }}.{{ .Release.Namespace }}.svc:{{ int .Values.service.port }}
+{{- end }}

@@ -1,3 +1,6 @@
+{{- if and .Values.tls.requireClientCertificates (not .Values.tls.existingSecret) }}
+{{- fail "Client certificates need TLS: set tls.existingSecret" }}
+{{- end }}
 {{- $name := include "vez.name" . }}
 {{- $domain := printf "%s-nodes.%s.svc" $name .Release.Namespace }}
 {{- $replicas := int .Values.replicas }}
@@ -40,6 +43,11 @@ data:
       {{- end }}
     ]
     {{- end }}
+    {{- end }}
+    {{- with $.Values.groups.max }}
+
+    [groups]
+    max = {{ int . }}
     {{- end }}
     {{- with $.Values.config }}
 

@@ -1,6 +1,5 @@
 {{- if and .Values.relay.secret (not .Values.restore.from) }}
 {{- $tls := .Values.tls.existingSecret }}
-{{- $service := printf "%s://%s.%s.svc:%d" (ternary "http" "https" (empty $tls)) (include "vez.name" .) .Release.Namespace (int .Values.service.port) }}
 {{- if and $tls .Values.tls.requireClientCertificates (not .Values.relay.tlsSecret) }}
 {{- fail "The relay needs a client certificate: set relay.tlsSecret" }}
 {{- end }}
@@ -55,7 +54,7 @@ spec:
             - name: JDK_JAVA_OPTIONS
               value: -XX:MaxRAMPercentage=50
             - name: VEZ_ADDR
-              value: {{ .Values.relay.address | default $service | quote }}
+              value: {{ .Values.relay.address | default (include "vez.address" .) | quote }}
             - name: VEZ_POSTGRES_URL
               valueFrom:
                 secretKeyRef:

@@ -1,3 +1,6 @@
+{{- if eq (int .Values.replicas) 2 }}
+{{- fail "A cluster of 2 nodes stops if either node does: set replicas to 1, or to 3 or more" }}
+{{- end }}
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:
@@ -100,9 +103,10 @@ spec:
               port: grpc
             periodSeconds: 10
             failureThreshold: 6
+          # A rolling update continues only when this node has caught up.
           readinessProbe:
             httpGet:
-              path: /health
+              path: /ready
               port: http
               scheme: {{ if .Values.tls.existingSecret }}HTTPS{{ else }}HTTP{{ end }}
             periodSeconds: 5
@@ -149,6 +153,15 @@ spec:
                   matchLabels:
                     {{- include "vez.selector" . | nindent 20 }}
         {{- end }}
+      {{- if ne .Values.zones "none" }}
+      topologySpreadConstraints:
+        - maxSkew: 1
+          topologyKey: topology.kubernetes.io/zone
+          whenUnsatisfiable: {{ eq .Values.zones "required" | ternary "DoNotSchedule" "ScheduleAnyway" }}
+          labelSelector:
+            matchLabels:
+              {{- include "vez.selector" . | nindent 14 }}
+      {{- end }}
       {{- with .Values.nodeSelector }}
       nodeSelector:
         {{- toYaml . | nindent 8 }}

@@ -17,7 +17,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -35,10 +34,7 @@ class AlertsIT {
 
   @BeforeEach
   void requirePromtool() {
-    assumeTrue(
-        Stream.of(System.getenv("PATH").split(":", -1))
-            .anyMatch(each -> Files.isExecutable(Path.of(each, PROMTOOL))),
-        "requires promtool");
+    assumeTrue(Host.isInstalled(PROMTOOL), "requires promtool");
   }
 
   /** No alert fires under normal load, and each one fires when it should. */

@@ -2,17 +2,24 @@ package dev.vez.dist;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.marcnuri.helm.Helm;
 import com.marcnuri.helm.LintResult;
 import com.marcnuri.helm.TemplateCommand;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Lints and renders the Helm chart. */
 class ChartIT {
+
+  private static final String VALIDATOR = "kubernetes-validate";
 
   @TempDir private static Path folder;
 
@@ -70,9 +77,9 @@ class ChartIT {
   @Test
   void shouldSendTrafficOnlyToNodesThatServeCalls() {
     assertThat(template().set("secret", "keys").call())
-        .contains("listen_addr = \"0.0.0.0:5580\"", "path: /health", "scheme: HTTP\n");
+        .contains("listen_addr = \"0.0.0.0:5580\"", "path: /ready", "scheme: HTTP\n");
     assertThat(template().set("secret", "keys").set("tls.existingSecret", "certificate").call())
-        .contains("path: /health", "scheme: HTTPS\n");
+        .contains("path: /ready", "scheme: HTTPS\n");
   }
 
   @Test
@@ -156,6 +163,96 @@ class ChartIT {
         .hasMessageContaining("set relay.tlsSecret");
     assertThat(chart.set("relay.tlsSecret", "client").call())
         .contains("--tls-key=", "secretName: client");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "replicas, 2, set replicas to 1",
+    "replicas, 0, replicas",
+    "replica, 5, replica",
+    "cluster.formd, true, formd",
+    "cluster.consensus, raft, jraft",
+    "groups.max, 33, 32",
+    "relay.replica, 3, replica",
+    "persistence.size, 20GB, size",
+    "tls.requireClientCertificates, true, set tls.existingSecret",
+    "backup.schedule, hourly, schedule",
+    "backup.to, /tmp/vez, s3://",
+    "backup.to, /backups/vez, set backup.claim"
+  })
+  void shouldRejectInvalidValues(String key, String value, String error) {
+    assertThatThrownBy(() -> template().set("secret", "keys").set(key, value).call())
+        .hasMessageContaining(error);
+  }
+
+  @Test
+  void shouldAllowGroupsOnAnyNumberOfNodes() {
+    TemplateCommand chart = template().set("secret", "keys").set("replicas", 6);
+    assertThat(chart.call()).doesNotContain("[groups]");
+    assertThat(chart.set("groups.max", 8).call())
+        .containsSubsequence("node_id = 6", "[groups]\n    max = 8\n");
+  }
+
+  @Test
+  void shouldSpreadBrokersOverZones() {
+    TemplateCommand chart = template().set("secret", "keys");
+    assertThat(chart.call()).containsSubsequence("topology.kubernetes.io/zone", "ScheduleAnyway");
+    assertThat(chart.set("zones", "required").call()).contains("DoNotSchedule");
+    assertThat(chart.set("zones", "none").call()).doesNotContain("topologySpreadConstraints");
+  }
+
+  @Test
+  void shouldScheduleBackupsExceptDuringARestore() {
+    TemplateCommand chart = template().set("secret", "keys");
+    assertThat(chart.call()).doesNotContain("CronJob");
+    assertThat(chart.set("backup.to", "s3://bucket/vez").call())
+        .containsSubsequence(
+            "kind: CronJob",
+            "Forbid",
+            "s3://bucket/vez",
+            "--keep=48",
+            "--addr=http://test-vez.apps.svc:5555",
+            "key: api-key");
+    assertThat(chart.set("restore.from", "s3://bucket/vez").call()).doesNotContain("CronJob");
+  }
+
+  /** The validator has no schemas for the resources of the Prometheus Operator. */
+  @Test
+  void shouldMatchTheSchemasOfKubernetes() throws IOException {
+    assumeTrue(Host.isInstalled(VALIDATOR), "requires " + VALIDATOR);
+    TemplateCommand chart =
+        template()
+            .set("secret", "keys")
+            .set("relay.secret", "shop")
+            .set("backup.to", "s3://bucket/vez")
+            .set("metrics.dashboard", true);
+    String plain = chart.call();
+    String withTls =
+        chart
+            .set("tls.existingSecret", "certificate")
+            .set("backup.claim", "backups")
+            .set("backup.envSecret", "aws")
+            .set("backup.serviceAccount", "backups")
+            .set("persistence.storageClass", "ssd")
+            .set("nodeSelector.disk", "ssd")
+            .call();
+    String restoring =
+        chart
+            .set("restore.from", "/backups/vez")
+            .set("restore.claim", "backups")
+            .set("restore.envSecret", "aws")
+            .call();
+
+    assertThat(validate(String.join("\n---\n", plain, withTls, restoring)))
+        .contains("statefulset/", "deployment/", "cronjob/", " job/")
+        .doesNotContain("WARN");
+    assertThatThrownBy(() -> validate(plain.replace("maxSkew", "maxSkev")))
+        .hasMessageContaining("maxSke");
+  }
+
+  private static String validate(String manifests) throws IOException {
+    Path file = Files.writeString(folder.resolve("manifests.yaml"), manifests);
+    return Host.run(new ProcessBuilder(VALIDATOR, "--strict", file.toString()));
   }
 
   @Test

@@ -5,11 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 
 /**
  * Runs programs in a root file system as an unprivileged user, with an environment that names no
@@ -38,6 +40,12 @@ record Host(Path root, String user, Map<String, String> environment) {
   /** Whether other root file systems can be used. */
   static boolean isRoot() {
     return "root".equals(System.getProperty("user.name"));
+  }
+
+  /** Whether a program is on this machine's {@code PATH}. */
+  static boolean isInstalled(String program) {
+    return Stream.of(System.getenv("PATH").split(":", -1))
+        .anyMatch(each -> Files.isExecutable(Path.of(each, program)));
   }
 
   /** Returns a process builder for a program that runs unprivileged. */

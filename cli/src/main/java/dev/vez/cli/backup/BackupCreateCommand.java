@@ -17,6 +17,7 @@ import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.List;
@@ -68,8 +69,18 @@ final class BackupCreateCommand extends BrokerCommand {
       description = "Do not verify the files that this backup shares with earlier ones.")
   private boolean isQuick;
 
+  @Option(
+      names = "--keep",
+      paramLabel = "N",
+      description =
+          "Afterwards, delete all but the latest N backups of this broker (default: keep all).")
+  private int keep = Integer.MAX_VALUE;
+
   @Override
   protected void check() {
+    if (keep < 1) {
+      throw usageError("--keep must be at least 1");
+    }
     if (rate < 1) {
       throw usageError("--rate must be at least 1");
     }
@@ -159,6 +170,30 @@ final class BackupCreateCommand extends BrokerCommand {
         session,
         ConfigView.LATEST_BACKUP,
         Long.toString(TimeUnit.MILLISECONDS.toSeconds(checkpoint.getCreatedAtMs())));
+    prune(backups, backup);
+  }
+
+  /** Spares other brokers' backups, because this broker may be the empty successor of one. */
+  private void prune(Backups earlier, Backup latest) {
+    List<String> obsolete =
+        earlier.readable().stream()
+            .filter(each -> each.broker().equals(latest.broker()))
+            .map(Backup::id)
+            .sorted(Comparator.reverseOrder())
+            .skip(keep - 1)
+            .toList();
+    for (String id : obsolete) {
+      try {
+        boolean hasFreed = earlier.delete(id).isEmpty();
+        note(
+            "Deleted backup "
+                + id
+                + (hasFreed ? "" : ", but not its files; run vez backup verify"));
+      } catch (IOException e) {
+        throw new CommandFailure(
+            "cannot delete the old backup " + id + ": " + Backups.reason(e), e);
+      }
+    }
   }
 
   /**

@@ -216,6 +216,24 @@ final class BackupIT extends ClusterProcesses {
   }
 
   @Test
+  void shouldKeepTheLatestBackupsAndThoseOfALostBroker() {
+    Path backups = folder.resolve("backups");
+    try (VezServer lost = VezServer.start(TestConfig.in(folder.resolve("lost")))) {
+      backUp(lost, backups);
+    }
+    List<String> created = new ArrayList<>(list(backups));
+    try (VezServer empty = VezServer.start(TestConfig.in(folder.resolve("empty")))) {
+      for (int i = 0; i < 3; i++) {
+        Invocation.of("--addr", address(empty), "backup", "create", backups.toString(), "--keep=2");
+        created.add(list(backups).getLast());
+      }
+    }
+
+    assertThat(list(backups)).containsExactly(created.get(0), created.get(2), created.get(3));
+    assertThat(Invocation.of("backup", "verify", backups.toString()).code()).isZero();
+  }
+
+  @Test
   void shouldContinueAnInterruptedBackup() throws IOException {
     Path backups = folder.resolve("backups");
     try (VezServer server = VezServer.start(TestConfig.in(folder.resolve("old")));
