@@ -4,6 +4,7 @@ import dev.vez.domain.id.MessagePosition;
 import dev.vez.domain.id.QueueId;
 import dev.vez.domain.message.Bytes;
 import dev.vez.domain.message.FailureHistory;
+import dev.vez.domain.record.DeclaredSchedulesRecord;
 import dev.vez.domain.record.DelayedMessageRecord;
 import dev.vez.domain.record.FlowRecord;
 import dev.vez.domain.record.IdempotencyKeyCheckRecord;
@@ -70,6 +71,11 @@ final class NoStore implements StateReader {
 
   @Override
   public Optional<UniqueKeyRecord> readUniqueKey(QueueId queue, String name) {
+    return Optional.empty();
+  }
+
+  @Override
+  public Optional<DeclaredSchedulesRecord> readDeclaredSchedules(QueueId queue) {
     return Optional.empty();
   }
 

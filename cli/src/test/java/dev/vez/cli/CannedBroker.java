@@ -315,6 +315,11 @@ final class CannedBroker implements AutoCloseable {
     }
 
     @Override
+    public void stopJob(StopJobRequest request, StreamObserver<StopJobResponse> to) {
+      answer(request, StopJobResponse.getDefaultInstance(), to);
+    }
+
+    @Override
     public void pause(PauseRequest request, StreamObserver<PauseResponse> to) {
       answer(request, PauseResponse.getDefaultInstance(), to);
     }
@@ -431,11 +436,6 @@ final class CannedBroker implements AutoCloseable {
     @Override
     public void cancelAll(CancelAllRequest request, StreamObserver<CancelAllResponse> to) {
       answer(request, CancelAllResponse.newBuilder().setCancelled(redriven).build(), to);
-    }
-
-    @Override
-    public void stopJob(StopJobRequest request, StreamObserver<StopJobResponse> to) {
-      answer(request, StopJobResponse.getDefaultInstance(), to);
     }
 
     private SettleResponse resultOf(SettleRequest request) {

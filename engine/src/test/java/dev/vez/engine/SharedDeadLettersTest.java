@@ -291,7 +291,7 @@ class SharedDeadLettersTest {
   private CompletionStage<Result<Long>> redrive(String destination) {
     return node.engine()
         .admin()
-        .redrive(new Redrive(SHARED, 0, null, null, 0, false, destination, false));
+        .redrive(new Redrive(SHARED, 0, null, null, 0, false, destination, false, ""));
   }
 
   private List<Long> depths(String... queues) {

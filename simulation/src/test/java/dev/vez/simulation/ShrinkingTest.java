@@ -3,6 +3,7 @@ package dev.vez.simulation;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.vez.domain.command.CancelMessages;
+import dev.vez.domain.command.DeclareSchedules;
 import dev.vez.domain.id.MessageId;
 import dev.vez.domain.queue.stats.JobStatus;
 import dev.vez.ports.api.CancelRequest;
@@ -97,6 +98,11 @@ class ShrinkingTest {
     @Override
     public CompletionStage<Result<List<CancelMessages.Result>>> cancel(CancelRequest request) {
       return messaging.cancel(request);
+    }
+
+    @Override
+    public CompletionStage<Result<DeclareSchedules.Declared>> declareSchedules(PublishInput input) {
+      return messaging.declareSchedules(input);
     }
 
     @Override

@@ -1,6 +1,7 @@
 package dev.vez.adapters.grpc;
 
 import dev.vez.domain.command.CancelMessages;
+import dev.vez.domain.command.DeclareSchedules;
 import dev.vez.domain.id.MessageId;
 import dev.vez.domain.queue.stats.JobStatus;
 import dev.vez.ports.api.CancelRequest;
@@ -81,6 +82,12 @@ public final class FakeMessaging implements Messaging {
     return CompletableFuture.completedStage(
         Result.accepted(
             Collections.nCopies(request.uniqueKeys().size(), CancelMessages.Result.CANCELLED)));
+  }
+
+  @Override
+  public CompletionStage<Result<DeclareSchedules.Declared>> declareSchedules(PublishInput input) {
+    return publish(input)
+        .thenApply(result -> result.map(each -> new DeclareSchedules.Declared(each.size(), 0)));
   }
 
   @Override

@@ -1,20 +1,27 @@
 package dev.vez.adapters.grpc;
 
+import dev.vez.domain.command.ChangeBatch;
 import dev.vez.domain.command.ChangeMessage;
+import dev.vez.domain.command.ChangeSchedule;
 import dev.vez.domain.id.MessageId;
 import dev.vez.domain.queue.stats.LanePage;
+import dev.vez.domain.record.SweepTask;
+import dev.vez.ports.api.JobKey;
 import dev.vez.ports.api.Peek;
 import dev.vez.ports.api.PeekedMessages;
 import dev.vez.ports.api.Purge;
 import dev.vez.ports.api.QueueMaintenance;
 import dev.vez.ports.api.RekeyProgress;
 import dev.vez.ports.api.ScriptPreview;
+import dev.vez.ports.api.UnfinishedMembers;
 import dev.vez.ports.result.Done;
 import dev.vez.ports.result.Result;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /** Records requests and returns what a test has set. */
 public final class FakeQueueMaintenance implements QueueMaintenance {
@@ -80,5 +87,29 @@ public final class FakeQueueMaintenance implements QueueMaintenance {
   public CompletionStage<Result<Done>> changeMessage(
       String queue, String place, ChangeMessage.Action action) {
     return CompletableFuture.completedStage(Result.accepted(Done.INSTANCE));
+  }
+
+  @Override
+  public CompletionStage<Result<Long>> retry(String queue, SweepTask.Retry filter) {
+    requests.add(filter);
+    return CompletableFuture.completedStage(Result.accepted(9L));
+  }
+
+  @Override
+  public CompletionStage<Result<Done>> changeBatch(
+      JobKey key, @Nullable MessageId followUp, ChangeBatch.Action action) {
+    return CompletableFuture.completedStage(Result.accepted(Done.INSTANCE));
+  }
+
+  @Override
+  public CompletionStage<Result<Done>> changeSchedule(JobKey key, ChangeSchedule.Action action) {
+    return CompletableFuture.completedStage(Result.accepted(Done.INSTANCE));
+  }
+
+  @Override
+  public CompletionStage<Result<UnfinishedMembers>> batchMembers(
+      JobKey key, Predicate<String> queueFilter) {
+    return CompletableFuture.completedStage(
+        Result.accepted(new UnfinishedMembers(List.of(), 0, false)));
   }
 }

@@ -117,7 +117,9 @@ class VezAdminTest {
         null,
         "place",
         null,
-        KeyState.NONE);
+        KeyState.NONE,
+        0,
+        new PeekedMessages.Links("", null, ""));
   }
 
   private List<MessageState> peek(MessageState state) {

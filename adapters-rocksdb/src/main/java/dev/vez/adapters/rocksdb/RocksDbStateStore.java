@@ -15,6 +15,7 @@ import dev.vez.domain.id.MessagePosition;
 import dev.vez.domain.id.QueueId;
 import dev.vez.domain.message.Bytes;
 import dev.vez.domain.message.FailureHistory;
+import dev.vez.domain.record.DeclaredSchedulesRecord;
 import dev.vez.domain.record.DelayedMessageRecord;
 import dev.vez.domain.record.FlowRecord;
 import dev.vez.domain.record.IdempotencyKeyCheckRecord;
@@ -253,6 +254,11 @@ final class RocksDbStateStore implements StateStore {
   @Override
   public Optional<UniqueKeyRecord> readUniqueKey(QueueId queue, String uniqueKey) {
     return read(RecordKey.Type.UNIQUE_KEY, () -> rows.uniqueKey(queue, uniqueKey));
+  }
+
+  @Override
+  public Optional<DeclaredSchedulesRecord> readDeclaredSchedules(QueueId queue) {
+    return read(RecordKey.Type.DECLARED_SCHEDULES, () -> rows.declaredSchedules(queue));
   }
 
   @Override

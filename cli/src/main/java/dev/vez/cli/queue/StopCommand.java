@@ -5,7 +5,7 @@ import dev.vez.cli.support.BrokerSession;
 import dev.vez.cli.support.Route;
 import dev.vez.cli.support.TerminalText;
 import dev.vez.protos.vez.v1.StopJobRequest;
-import dev.vez.protos.vez.v1.VezServiceGrpc;
+import dev.vez.protos.vez.v1.VezAdminGrpc;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -43,7 +43,7 @@ public final class StopCommand extends BrokerCommand {
   protected void run(BrokerSession session) {
     print(
         session.call(
-            VezServiceGrpc.getStopJobMethod(),
+            VezAdminGrpc.getStopJobMethod(),
             StopJobRequest.newBuilder().setQueue(queue).setMessageId(id).setDrop(drop).build()),
         "Told job " + TerminalText.of(id) + " to stop");
   }

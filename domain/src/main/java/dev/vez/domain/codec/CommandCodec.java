@@ -8,11 +8,14 @@ import dev.vez.domain.command.AttachConsumer;
 import dev.vez.domain.command.BecomeLeader;
 import dev.vez.domain.command.CancelMessages;
 import dev.vez.domain.command.CatalogueCommand;
+import dev.vez.domain.command.ChangeBatch;
 import dev.vez.domain.command.ChangeMessage;
+import dev.vez.domain.command.ChangeSchedule;
 import dev.vez.domain.command.ChangeSettings;
 import dev.vez.domain.command.CloseBatch;
 import dev.vez.domain.command.Command;
 import dev.vez.domain.command.CreateApiKey;
+import dev.vez.domain.command.DeclareSchedules;
 import dev.vez.domain.command.DeleteQueue;
 import dev.vez.domain.command.DetachConsumer;
 import dev.vez.domain.command.ExtendLease;
@@ -111,6 +114,9 @@ public final class CommandCodec {
   private static final int RUN_SCHEDULES = 42;
   private static final int SET_CLOCK_OFFSET = 43;
   private static final int PAUSE_LANE = 50;
+  private static final int CHANGE_BATCH = 51;
+  private static final int CHANGE_SCHEDULE = 52;
+  private static final int DECLARE_SCHEDULES = 53;
 
   // Types of verdicts.
   private static final int BACKOFF = 1;
@@ -153,6 +159,8 @@ public final class CommandCodec {
       out.endElement(element);
       if (command instanceof PublishMessages publish) {
         publish.messages().forEach(message -> payloads.add(message.payload()));
+      } else if (command instanceof DeclareSchedules declaration) {
+        declaration.schedules().forEach(message -> payloads.add(message.payload()));
       } else if (command instanceof AckAndPublish ack) {
         ack.publish()
             .forEach(each -> each.messages().forEach(message -> payloads.add(message.payload())));
@@ -283,6 +291,20 @@ public final class CommandCodec {
         out.position(7, position.index(), position.ordinal()).number(9, place.micros());
         out.number(10, numberOf(action)).text(LANE, Place.laneOf(place));
       }
+      case ChangeBatch(var queue, var key, var followUp, var action) -> {
+        start(CHANGE_BATCH, queue, out).text(4, key);
+        if (followUp != null) {
+          int start = out.begin(5);
+          out.fixed(1, followUp.high()).fixed(2, followUp.low()).endElement(start);
+        }
+        out.number(6, numberOf(action));
+      }
+      case ChangeSchedule(var queue, var key, var action) ->
+          start(CHANGE_SCHEDULE, queue, out).text(4, key).number(5, numberOf(action));
+      case DeclareSchedules c -> {
+        start(DECLARE_SCHEDULES, c.queue(), out).messages(4, c.schedules(), CommandCodec::write);
+        out.number(5, c.tenantBytesMax(), PublishMessages.UNLIMITED);
+      }
       case PauseLane c -> {
         start(PAUSE_LANE, c.queue(), out).text(4, c.tenant()).text(5, c.lane());
         out.number(6, c.millis()).number(7, c.tenantBytesMax(), PublishMessages.UNLIMITED);
@@ -409,6 +431,22 @@ public final class CommandCodec {
       case CANCEL_MESSAGES -> new CancelMessages(queue(in), in.texts(4));
       case STOP_JOB -> new StopJob(queue(in), message(in), in.flag(6));
       case CHANGE_MESSAGE -> readChange(in);
+      case CHANGE_BATCH ->
+          new ChangeBatch(
+              queue(in),
+              in.text(4),
+              in.optionalMessage(5, id -> new MessageId(id.fixed(1), id.fixed(2))),
+              in.constant(6, ChangeBatch.Action.values(), CommandCodec::numberOf));
+      case CHANGE_SCHEDULE ->
+          new ChangeSchedule(
+              queue(in),
+              in.text(4),
+              in.constant(5, ChangeSchedule.Action.values(), CommandCodec::numberOf));
+      case DECLARE_SCHEDULES ->
+          new DeclareSchedules(
+              queue(in),
+              in.messages(4, message -> readMessage(message, payloads)),
+              in.number(5, PublishMessages.UNLIMITED));
       case PAUSE_LANE ->
           new PauseLane(
               queue(in),
@@ -726,6 +764,24 @@ public final class CommandCodec {
       case RETRY -> 1;
       case REDRIVE -> 2;
       case DELETE -> 3;
+      case DEAD_LETTER -> 4;
+    };
+  }
+
+  private static int numberOf(ChangeBatch.Action action) {
+    return switch (action) {
+      case CLOSE -> 1;
+      case RELEASE -> 2;
+      case CANCEL -> 3;
+      case DELETE -> 4;
+    };
+  }
+
+  private static int numberOf(ChangeSchedule.Action action) {
+    return switch (action) {
+      case RUN_NOW -> 1;
+      case PAUSE -> 2;
+      case RESUME -> 3;
     };
   }
 }

@@ -24,7 +24,7 @@ final class LaneCodec {
       int start = out.begin(10);
       out.number(1, micros).number(2, remainder).number(3, refilledAt).endElement(start);
     }
-    out.number(12, lane.timerMicros());
+    out.number(12, lane.timerMicros()).number(14, lane.requestedUntilMicros());
   }
 
   static LaneRecord read(RecordKey.OfLane key, FieldReader in) {
@@ -43,7 +43,8 @@ final class LaneCodec {
         in.number(8),
         in.optionalMessage(
             10, it -> new LaneRecord.Tokens(it.number(1), it.integer(2), it.number(3))),
-        in.number(12));
+        in.number(12),
+        in.number(14));
   }
 
   /** The lane of the message is in the key, so the body omits it. */

@@ -22,6 +22,7 @@ final class MessageCodec {
   private static final int KEEP = 30;
   private static final int SOURCE = 50;
   private static final int RELEASED_KEY = 52;
+  private static final int RUN = 54;
   private static final int LANE = 70;
 
   private MessageCodec() {}
@@ -54,6 +55,12 @@ final class MessageCodec {
           RELEASED_KEY,
           traits.released(),
           (key, fields) -> fields.text(1, key.uniqueKey()).number(2, key.keepMillis()));
+    }
+    if (traits.run() != null) {
+      out.message(
+          RUN,
+          traits.run(),
+          (run, fields) -> fields.text(1, run.schedule()).number(2, run.plannedMillis()));
     }
     LaneCodec.write(LANE, message.lane(), position, out);
   }
@@ -92,7 +99,8 @@ final class MessageCodec {
             in.number(KEEP),
             in.text(SOURCE),
             in.optionalMessage(
-                RELEASED_KEY, it -> new MessageTraits.ReleasedKey(it.text(1), it.number(2))))
+                RELEASED_KEY, it -> new MessageTraits.ReleasedKey(it.text(1), it.number(2))),
+            in.optionalMessage(RUN, it -> new MessageTraits.Run(it.text(1), it.number(2))))
         .canonical();
   }
 

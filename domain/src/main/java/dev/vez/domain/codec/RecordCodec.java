@@ -23,6 +23,7 @@ import dev.vez.domain.record.AuthenticationRecord;
 import dev.vez.domain.record.CatalogueRecord;
 import dev.vez.domain.record.ConfigRecord;
 import dev.vez.domain.record.ConsumerRecord;
+import dev.vez.domain.record.DeclaredSchedulesRecord;
 import dev.vez.domain.record.DelayedMessageRecord;
 import dev.vez.domain.record.DigestRecord;
 import dev.vez.domain.record.DirectoryRecord;
@@ -194,6 +195,7 @@ public final class RecordCodec {
       case RecordKey.OfKeyCheck(var queue, var checkMicros, var used) ->
           queue(queue, out).text(3, used).number(4, checkMicros);
       case RecordKey.OfKeyDeadline(var queue) -> queue(queue, out);
+      case RecordKey.OfDeclaredSchedules(var queue) -> queue(queue, out);
       case RecordKey.OfTenantSettings(var queue, var tenant) -> queue(queue, out).text(3, tenant);
       case RecordKey.OfCatalogue(var name) -> out.text(1, name);
       case RecordKey.OfSettings(var target) -> out.text(1, target.queue()).text(2, target.key());
@@ -299,6 +301,7 @@ public final class RecordCodec {
         out.flag(10, r.settings().isFairByTime());
         out.number(12, r.rounds().current()).number(14, r.rounds().sinceIndex());
       }
+      case DeclaredSchedulesRecord r -> r.uniqueKeys().forEach(key -> out.element(1, key));
       case IdempotencyKeyDeadlineRecord r ->
           out.number(1, r.nextCheckMicros())
               .position(2, r.validFrom().index(), r.validFrom().ordinal());
@@ -378,6 +381,8 @@ public final class RecordCodec {
               in.text(1),
               in.message(2, message -> MessageCodec.read(position, message)));
       case RecordKey.OfUniqueKey(var queue, var name) -> readUniqueKey(queue, name, in);
+      case RecordKey.OfDeclaredSchedules(var queue) ->
+          new DeclaredSchedulesRecord(queue, in.texts(1));
       case RecordKey.OfLane lane -> LaneCodec.read(lane, in);
       case RecordKey.OfLaneMessage message -> LaneCodec.read(message, in);
       case RecordKey.OfLaneTimer(var queue, var tenant, var micros, var lane) ->
@@ -500,6 +505,7 @@ public final class RecordCodec {
     out.number(4, limits.checkAtMicros()).number(5, limits.pausedUntilMicros());
     out.number(6, limits.tokensMicros()).number(7, limits.remainder());
     out.number(8, limits.refilledAtMicros()).number(9, limits.keptUntilMicros());
+    out.number(10, limits.requestedUntilMicros());
   }
 
   private static FlowLimits readFlowLimits(FieldReader in) {
@@ -512,7 +518,8 @@ public final class RecordCodec {
         in.number(6),
         in.integer(7),
         in.number(8),
-        in.number(9));
+        in.number(9),
+        in.number(10));
   }
 
   private static void write(FailureHistory history, FieldWriter out) {

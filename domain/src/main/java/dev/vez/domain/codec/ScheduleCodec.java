@@ -1,6 +1,5 @@
 package dev.vez.domain.codec;
 
-import dev.vez.domain.id.MessagePosition;
 import dev.vez.domain.message.Recurrence;
 import dev.vez.domain.record.KeyState.Schedule;
 import org.jspecify.annotations.Nullable;
@@ -28,7 +27,7 @@ final class ScheduleCodec {
     writeRule(2, schedule.rule(), out);
     out.number(3, schedule.ttlMillis(), -1).number(4, schedule.dueMicros());
     Schedule.Runs runs = schedule.runs();
-    out.number(5, schedule.plannedMillis()).position(6, runs.last().index(), runs.last().ordinal());
+    out.number(5, schedule.plannedMillis());
     out.number(8, runs.lastMillis()).number(9, runs.skipped()).number(10, runs.skippedInRow());
     out.flag(11, schedule.isPaused()).number(12, schedule.requestedMicros());
   }
@@ -39,8 +38,7 @@ final class ScheduleCodec {
         in.number(3, -1),
         in.number(4),
         in.number(5),
-        new Schedule.Runs(
-            in.position(6, MessagePosition::new), in.number(8), in.number(9), in.number(10)),
+        new Schedule.Runs(in.number(8), in.number(9), in.number(10)),
         in.flag(11),
         in.number(12));
   }

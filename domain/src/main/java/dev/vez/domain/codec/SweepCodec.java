@@ -14,6 +14,7 @@ final class SweepCodec {
   private static final int PURGE = 1;
   private static final int REDRIVE = 2;
   private static final int REKEY = 3;
+  private static final int RETRY = 4;
   private static final int LANE_FIELD = 40;
 
   private SweepCodec() {}
@@ -42,11 +43,17 @@ final class SweepCodec {
 
   static void write(SweepTask task, FieldWriter out) {
     switch (task) {
-      case SweepTask.Purge(var tenant, var publishedBeforeMillis, var isCancellation, var lane) ->
+      case SweepTask.Purge(
+              var tenant,
+              var publishedBeforeMillis,
+              var isCancellation,
+              var lane,
+              var error) ->
           out.number(1, PURGE)
               .optional(2, tenant)
               .number(3, publishedBeforeMillis, Long.MAX_VALUE)
               .flag(4, isCancellation)
+              .optional(7, error)
               .text(LANE_FIELD, lane);
       case SweepTask.Redrive(
               var parent,
@@ -54,32 +61,41 @@ final class SweepCodec {
               var tenant,
               var error,
               var ratePerSecond,
-              var isForAll) ->
+              var isForAll,
+              var lane) ->
           out.number(1, REDRIVE)
               .optional(2, tenant)
               .position(3, parent.index(), parent.ordinal())
               .number(5, count)
               .number(6, ratePerSecond)
               .optional(7, error)
-              .flag(20, isForAll);
+              .flag(20, isForAll)
+              .text(LANE_FIELD, lane);
       case SweepTask.Rekey() -> out.number(1, REKEY);
+      case SweepTask.Retry(var tenant, var lane, var error) ->
+          out.number(1, RETRY).optional(2, tenant).text(3, lane).optional(7, error);
     }
   }
 
   static SweepTask readTask(FieldReader in) {
     return switch (in.integer(1)) {
-      case PURGE ->
-          new SweepTask.Purge(
-              in.optional(2), in.number(3, Long.MAX_VALUE), in.flag(4), in.text(LANE_FIELD));
+      case PURGE -> {
+        String tenant = in.optional(2);
+        long beforeMillis = in.number(3, Long.MAX_VALUE);
+        boolean isCancellation = in.flag(4);
+        String error = in.optional(7);
+        yield new SweepTask.Purge(tenant, beforeMillis, isCancellation, in.text(LANE_FIELD), error);
+      }
       case REDRIVE -> {
         String tenant = in.optional(2);
         QueueId parent = in.position(3, QueueId::new);
         long count = in.number(5);
         int ratePerSecond = in.integer(6);
         yield new SweepTask.Redrive(
-            parent, count, tenant, in.optional(7), ratePerSecond, in.flag(20));
+            parent, count, tenant, in.optional(7), ratePerSecond, in.flag(20), in.text(LANE_FIELD));
       }
       case REKEY -> new SweepTask.Rekey();
+      case RETRY -> new SweepTask.Retry(in.optional(2), in.text(3), in.optional(7));
       default -> throw new RecordFormatException("unknown sweep type");
     };
   }

@@ -6,8 +6,9 @@ import dev.vez.domain.id.QueueId;
 import dev.vez.domain.message.Place;
 
 /**
- * Retries, redrives or deletes one message that has no lease. There is no index by ID, so the
- * command names the place of the message. Nothing happens if the message has left that place.
+ * Retries, redrives, dead-letters or deletes one message that has no lease. There is no index by
+ * ID, so the command names the place of the message. Nothing happens if the message has left that
+ * place.
  */
 public record ChangeMessage(
     QueueId queue,
@@ -20,10 +21,16 @@ public record ChangeMessage(
 
   /** What happens to the message. */
   public enum Action {
-    /** Makes a scheduled or retrying message pending. */
+    /**
+     * Makes a scheduled or retrying message pending, or ends the pause in which a failed message
+     * waits.
+     */
     RETRY,
     /** Moves a dead letter back to its queue. */
     REDRIVE,
+
+    /** Moves a message to the dead-letter queue. */
+    DEAD_LETTER,
     DELETE
   }
 
@@ -40,6 +47,9 @@ public record ChangeMessage(
   /** Rejected: the action does not apply to this kind of message. */
   public record NotApplicable() implements Outcome {}
 
-  /** Rejected: the entry has reached its limit of moved dead letters. */
+  /**
+   * Rejected: the entry has reached its limit of moved dead letters, or has just changed the
+   * message.
+   */
   public record EntryFull() implements Outcome {}
 }

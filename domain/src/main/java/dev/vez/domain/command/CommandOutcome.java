@@ -26,6 +26,7 @@ public sealed interface CommandOutcome
         CancelMessages.Outcome,
         ChangeMessage.Outcome,
         RunSchedules.Outcome,
+        DeclareSchedules.Outcome,
         StopJob.Outcome,
         PauseLane.Outcome,
         DeleteQueue.Outcome,
@@ -73,6 +74,7 @@ public sealed interface CommandOutcome
           StartSweep.Outcome,
           CancelMessages.Outcome,
           RunSchedules.Outcome,
+          DeclareSchedules.Outcome,
           ChangeSettings.Outcome,
           DeleteQueue.Outcome {}
 

@@ -3,8 +3,9 @@ package dev.vez.domain.command;
 import dev.vez.domain.id.QueueId;
 
 /**
- * Replaces the pause of a lane, which need not exist yet.
+ * Replaces the pause of a tenant or lane, which need not exist yet.
  *
+ * @param lane empty for the tenant as a whole
  * @param millis duration in log time, up to {@link NackVerdict.Retry#DELAY_MILLIS_MAX}; 0 to resume
  * @param tenantBytesMax as in {@link PublishMessages}, because a pause keeps its flow in memory
  */

@@ -20,6 +20,6 @@ public record StartSweep(QueueId queue, SweepTask task) implements MessageComman
   /** The sweep has started. */
   public record Started(SweepId id) implements Outcome {}
 
-  /** Rejected: another purge or redrive of this queue is in progress. */
+  /** Rejected: another sweep of this kind and queue is in progress. */
   public record AlreadyRunning() implements Outcome {}
 }

@@ -80,6 +80,13 @@ public record NewMessage(
     return new NewMessage(tenant, metadata, payload, idempotencyKey, newPublication);
   }
 
+  /** Returns a copy that is a run of a schedule. */
+  public NewMessage as(MessageTraits.Run run) {
+    MessageMetadata ofRun =
+        metadata.with(metadata.traits().withRun(run), metadata.publishedAtMillis());
+    return new NewMessage(tenant, ofRun, payload, idempotencyKey, publication);
+  }
+
   /** Returns a copy with a lane; itself if the name is empty. */
   public NewMessage inLane(String name) {
     return name.isEmpty()

@@ -8,6 +8,7 @@ import dev.vez.domain.queue.backlog.Backlog;
 import dev.vez.domain.queue.backlog.Lanes;
 import dev.vez.domain.queue.lease.LeaseRegistry;
 import dev.vez.domain.queue.lease.WorkerTime;
+import dev.vez.domain.queue.lifecycle.BatchChanges;
 import dev.vez.domain.queue.lifecycle.BatchMembers;
 import dev.vez.domain.queue.lifecycle.DeadLetters;
 import dev.vez.domain.queue.lifecycle.DelayedMessages;
@@ -72,7 +73,9 @@ final class QueueStateMachineParts {
   final MessageBrowser messageBrowser;
   final Sweeps sweeps;
   final Rekeys rekeys;
+  final BatchChanges batchChanges;
   final MessageChanges messageChanges;
+  final ScheduleDeclarations scheduleDeclarations;
   final Catalogue catalogue;
 
   /** See {@link QueueQueries#catalogueIndex}. Not part of the state. */
@@ -123,7 +126,11 @@ final class QueueStateMachineParts {
     messageBrowser = new MessageBrowser(group);
     sweeps = new Sweeps(group, messageBrowser, waiting, deadLetters, leases, settlements);
     rekeys = new Rekeys(group, waiting);
-    messageChanges = new MessageChanges(group, waiting, deadLetters);
+    batchChanges =
+        new BatchChanges(group, waiting, claims, batchMembers, followUps, publications, results);
+    messageChanges =
+        new MessageChanges(group, waiting, deadLetters, claims, publications, batchChanges);
+    scheduleDeclarations = new ScheduleDeclarations(group, publisher, schedules, claims);
     catalogue =
         new Catalogue(
             group.entry, group.changes, group::rest, group.queueNames, group, this::apply);

@@ -21,6 +21,7 @@ import java.util.List;
  * @param keptUntilMicros for the first flow of a wait list: log time until which limits reserve, or
  *     last reserved, capacity while the list lacks a slot; if they never did, the time of its first
  *     futile move
+ * @param requestedUntilMicros as in {@link LaneRecord}
  */
 public record FlowLimits(
     List<String> needed,
@@ -31,10 +32,11 @@ public record FlowLimits(
     long tokensMicros,
     int remainder,
     long refilledAtMicros,
-    long keptUntilMicros) {
+    long keptUntilMicros,
+    long requestedUntilMicros) {
 
   /** No limit has affected the flow. */
-  public static final FlowLimits NONE = new FlowLimits(List.of(), 0, false, 0, 0, 0, 0, 0, 0);
+  public static final FlowLimits NONE = new FlowLimits(List.of(), 0, false, 0, 0, 0, 0, 0, 0, 0);
 
   public FlowLimits {
     needed = List.copyOf(needed);

@@ -1,6 +1,5 @@
 package dev.vez.domain.record;
 
-import dev.vez.domain.id.MessagePosition;
 import dev.vez.domain.message.BatchCounts;
 import dev.vez.domain.message.Bytes;
 import dev.vez.domain.message.Recurrence;
@@ -18,12 +17,12 @@ public sealed interface KeyState {
    * @param isClosed whether only the acks of members can add members
    * @param isCancelled whether its members are dropped at their turn, and its follow-up never runs.
    *     Implies {@code isClosed}
-   * @param progressMicros log time at which a member last joined or ended, or the batch was closed;
-   *     0 before that
+   * @param progressMicros log time at which the batch was opened or closed, or a member last joined
+   *     or ended
    */
   record Batch(BatchCounts counts, boolean isClosed, boolean isCancelled, long progressMicros)
       implements KeyState {
-    /** Returns the batch of a waiting follow-up. A new follow-up has no state yet. */
+    /** Returns the batch of a waiting follow-up. */
     public static Batch of(KeyState state) {
       return state instanceof Batch batch ? batch : new Batch(BatchCounts.ZERO, false, false, 0);
     }
@@ -71,27 +70,32 @@ public sealed interface KeyState {
       long requestedMicros)
       implements KeyState {
 
+    private static final String RUN_PREFIX = "@";
+
     /**
      * The runs so far.
      *
-     * @param last where the last run was published; {@link MessagePosition#NONE} before the first
-     *     one
-     * @param lastMillis its planned time in epoch milliseconds; 0 before the first one
+     * @param lastMillis planned time of the last run in epoch milliseconds; 0 before the first one
      * @param skipped number of runs that were skipped, because the previous run had not ended
      * @param skippedInRow how many of those were skipped since the last run started
      */
-    public record Runs(MessagePosition last, long lastMillis, long skipped, long skippedInRow) {
-      public static final Runs NONE = new Runs(MessagePosition.NONE, 0, 0, 0);
+    public record Runs(long lastMillis, long skipped, long skippedInRow) {
+      public static final Runs NONE = new Runs(0, 0, 0);
 
-      /** Counts a skipped run. The last run stays, because it has not ended. */
+      /** Counts a skipped run. */
       public Runs afterSkip() {
-        return new Runs(last, lastMillis, skipped + 1, skippedInRow + 1);
+        return new Runs(lastMillis, skipped + 1, skippedInRow + 1);
       }
     }
 
     /** Returns the unique key of a schedule's unfinished run. No producer can choose such a key. */
     public static String runKeyOf(String scheduleKey) {
-      return "@" + scheduleKey;
+      return RUN_PREFIX + scheduleKey;
+    }
+
+    /** Whether {@link #runKeyOf} has returned this key. */
+    public static boolean isRunKey(String uniqueKey) {
+      return uniqueKey.startsWith(RUN_PREFIX);
     }
 
     /** Returns the log time from which the leader is asked for the next run, planned or extra. */

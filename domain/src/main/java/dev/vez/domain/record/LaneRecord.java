@@ -16,6 +16,8 @@ import org.jspecify.annotations.Nullable;
  * @param pausedUntilMicros end of the pause, 0 if it is not paused
  * @param tokens its token bucket after the last delivery, null if it had no rate
  * @param timerMicros time of its {@link LaneTimerRecord}, 0 if it has none
+ * @param requestedUntilMicros end of the part of the pause that a caller, worker or script has
+ *     requested. The rest is a retry delay with {@code keep_order}
  */
 public record LaneRecord(
     QueueId queue,
@@ -27,7 +29,8 @@ public record LaneRecord(
     @Nullable Front front,
     long pausedUntilMicros,
     @Nullable Tokens tokens,
-    long timerMicros)
+    long timerMicros,
+    long requestedUntilMicros)
     implements StateRecord {
 
   /** The positions of the message that a lane has in the flow of its tenant. */
@@ -38,7 +41,7 @@ public record LaneRecord(
 
   /** Returns the state of a lane that has no record. */
   public static LaneRecord empty(QueueId queue, String tenant, String lane) {
-    return new LaneRecord(queue, tenant, lane, 0, 0, MessagePosition.NONE, null, 0, null, 0);
+    return new LaneRecord(queue, tenant, lane, 0, 0, MessagePosition.NONE, null, 0, null, 0, 0);
   }
 
   @Override

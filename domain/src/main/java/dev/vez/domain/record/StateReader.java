@@ -56,6 +56,9 @@ public interface StateReader {
   /** Returns the record of a unique key, if a message has it. */
   Optional<UniqueKeyRecord> readUniqueKey(QueueId queue, String uniqueKey);
 
+  /** Returns the last declaration of a queue's schedules, unless it was empty. */
+  Optional<DeclaredSchedulesRecord> readDeclaredSchedules(QueueId queue);
+
   /**
    * Returns at most {@code limit} flows of a queue, ordered by tenant. If {@code afterTenant} is
    * not null, only later flows are returned. The cost depends on the limit.

@@ -11,6 +11,16 @@ public sealed interface SweepTask {
     return null;
   }
 
+  /** The only lane of {@link #tenant} affected; empty for all. */
+  default String lane() {
+    return "";
+  }
+
+  /** The last error, or its pattern, of the only messages affected; null for all. */
+  default @Nullable String error() {
+    return null;
+  }
+
   /**
    * Whether a running task empties the queue like {@code PurgeQueue} of SQS: it cancels the
    * messages of all tenants, ends their leases without a grace period, and invalidates the queue's
@@ -36,8 +46,19 @@ public sealed interface SweepTask {
    * @param lane only removes messages of this lane of {@code tenant}; empty for all
    */
   record Purge(
-      @Nullable String tenant, long publishedBeforeMillis, boolean isCancellation, String lane)
+      @Nullable String tenant,
+      long publishedBeforeMillis,
+      boolean isCancellation,
+      String lane,
+      @Nullable String error)
       implements SweepTask {
+
+    /** Creates a purge of messages with any error, or none. */
+    public Purge(
+        @Nullable String tenant, long publishedBeforeMillis, boolean isCancellation, String lane) {
+      this(tenant, publishedBeforeMillis, isCancellation, lane, null);
+    }
+
     /** Creates a purge of all lanes, and of the messages without a lane. */
     public Purge(@Nullable String tenant, long publishedBeforeMillis, boolean isCancellation) {
       this(tenant, publishedBeforeMillis, isCancellation, "");
@@ -97,7 +118,8 @@ public sealed interface SweepTask {
       @Nullable String tenant,
       @Nullable String error,
       int ratePerSecond,
-      boolean isForAll)
+      boolean isForAll,
+      String lane)
       implements SweepTask {
 
     /** Maximum for {@code ratePerSecond}. */
@@ -110,7 +132,7 @@ public sealed interface SweepTask {
         @Nullable String tenant,
         @Nullable String error,
         int ratePerSecond) {
-      this(parent, count, tenant, error, ratePerSecond, false);
+      this(parent, count, tenant, error, ratePerSecond, false, "");
     }
 
     public Redrive {
@@ -125,7 +147,7 @@ public sealed interface SweepTask {
 
     @Override
     public Redrive withoutTexts() {
-      return new Redrive(parent, count, null, null, ratePerSecond, isForAll);
+      return new Redrive(parent, count, null, null, ratePerSecond, isForAll, "");
     }
   }
 
@@ -135,4 +157,16 @@ public sealed interface SweepTask {
    * is in progress.
    */
   record Rekey() implements SweepTask {}
+
+  /**
+   * Ends the retry delays of failed messages: it makes delayed ones pending, and ends the pauses
+   * that hold back pending ones if the queue keeps the order.
+   */
+  record Retry(@Nullable String tenant, String lane, @Nullable String error) implements SweepTask {
+
+    @Override
+    public Retry withoutTexts() {
+      return new Retry(null, "", null);
+    }
+  }
 }

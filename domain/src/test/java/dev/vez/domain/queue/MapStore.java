@@ -5,6 +5,7 @@ import dev.vez.domain.id.MessagePosition;
 import dev.vez.domain.id.QueueId;
 import dev.vez.domain.message.Bytes;
 import dev.vez.domain.message.FailureHistory;
+import dev.vez.domain.record.DeclaredSchedulesRecord;
 import dev.vez.domain.record.DelayedMessageRecord;
 import dev.vez.domain.record.FailureHistoryRecord;
 import dev.vez.domain.record.FlowRecord;
@@ -187,6 +188,12 @@ public final class MapStore implements StateReader {
     return Optional.ofNullable((UniqueKeyRecord) find(new RecordKey.OfUniqueKey(queue, name)));
   }
 
+  @Override
+  public Optional<DeclaredSchedulesRecord> readDeclaredSchedules(QueueId queue) {
+    return Optional.ofNullable(
+        (DeclaredSchedulesRecord) find(new RecordKey.OfDeclaredSchedules(queue)));
+  }
+
   private <R> List<R> until(long micros, ToLongFunction<R> time, int limit, List<R> from) {
     long notAfter = from.stream().filter(each -> time.applyAsLong(each) <= micros).count();
     List<R> page = from.stream().limit(Math.min(limit, notAfter + 1)).toList();
@@ -269,6 +276,7 @@ public final class MapStore implements StateReader {
       case RecordKey.OfIdempotencyKey k -> k.queue();
       case RecordKey.OfKeyCheck k -> k.queue();
       case RecordKey.OfKeyDeadline k -> k.queue();
+      case RecordKey.OfDeclaredSchedules k -> k.queue();
       case RecordKey.OfTenantSettings k -> k.queue();
       case RecordKey.OfGroup _,
           RecordKey.OfCatalogue _,
@@ -310,6 +318,7 @@ public final class MapStore implements StateReader {
           RecordKey.OfUnkeyed _,
           RecordKey.OfFailure _,
           RecordKey.OfKeyDeadline _,
+          RecordKey.OfDeclaredSchedules _,
           RecordKey.OfAuthentication _,
           RecordKey.OfDirectory _,
           RecordKey.OfFence _,
@@ -336,6 +345,7 @@ public final class MapStore implements StateReader {
           RecordKey.OfLanes _,
           RecordKey.OfIdempotencyKey _,
           RecordKey.OfKeyDeadline _,
+          RecordKey.OfDeclaredSchedules _,
           RecordKey.OfTenantSettings _,
           RecordKey.OfDigest _,
           RecordKey.OfGroup _,
@@ -369,6 +379,7 @@ public final class MapStore implements StateReader {
           RecordKey.OfIdempotencyKey _,
           RecordKey.OfKeyCheck _,
           RecordKey.OfKeyDeadline _,
+          RecordKey.OfDeclaredSchedules _,
           RecordKey.OfTenantSettings _,
           RecordKey.OfDigest _,
           RecordKey.OfGroup _,

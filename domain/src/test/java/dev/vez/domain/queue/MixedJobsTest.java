@@ -11,9 +11,12 @@ import dev.vez.domain.catalogue.CatalogueChange;
 import dev.vez.domain.command.AckAndPublish;
 import dev.vez.domain.command.AttachConsumer;
 import dev.vez.domain.command.CancelMessages;
+import dev.vez.domain.command.ChangeBatch;
 import dev.vez.domain.command.ChangeMessage;
+import dev.vez.domain.command.ChangeSchedule;
 import dev.vez.domain.command.CloseBatch;
 import dev.vez.domain.command.Command;
+import dev.vez.domain.command.DeclareSchedules;
 import dev.vez.domain.command.ExtendLease;
 import dev.vez.domain.command.NackVerdict;
 import dev.vez.domain.command.PauseLane;
@@ -174,8 +177,8 @@ class MixedJobsTest {
 
     private Command command() {
       List<LeaseRecord> leases = group.store.all(LeaseRecord.class);
-      int kind = random.nextInt(leases.isEmpty() ? 22 : 36);
-      if (kind >= 22) {
+      int kind = random.nextInt(leases.isEmpty() ? 26 : 42);
+      if (kind >= 26) {
         return settlement(any(leases));
       }
       return switch (kind) {
@@ -186,12 +189,26 @@ class MixedJobsTest {
         case 4 -> new StartSweep(QUEUE, sweep());
         case 5, 6 -> changeOne();
         case 7, 8 -> due.isEmpty() ? new Tick() : answer(due.removeLast());
-        case 9 -> new PauseLane(QUEUE, any(TENANTS), "lane", 1_000, Long.MAX_VALUE);
+        case 9 ->
+            new PauseLane(QUEUE, any(TENANTS), any(List.of("", "lane")), millis(), Long.MAX_VALUE);
         case 10, 11 -> rekey();
         case 12, 13, 14, 15 ->
             new AttachConsumer(QUEUE, new ConsumerId(1, random.nextInt(1, 1 << 30)), 1);
+        case 16 ->
+            new ChangeBatch(QUEUE, any(NAMES), null, any(List.of(ChangeBatch.Action.values())));
+        case 17 ->
+            new ChangeSchedule(QUEUE, any(NAMES), any(List.of(ChangeSchedule.Action.values())));
+        case 18 ->
+            new StartSweep(
+                QUEUE, new SweepTask.Retry(any(TENANTS), any(List.of("", "lane")), "it broke"));
+        case 19 -> declare();
         default -> publish();
       };
+    }
+
+    private Command declare() {
+      var schedule = new Publication.Schedule(any(NAMES), Recurrence.every(1_000), 1_000, -1);
+      return new DeclareSchedules(QUEUE, List.of(message().with(schedule)), Long.MAX_VALUE);
     }
 
     private SweepTask sweep() {
@@ -245,7 +262,7 @@ class MixedJobsTest {
           new RunSchedules.Answer(
               question.message().traits().uniqueKey(),
               question.message().id(),
-              question.schedule().dueMicros(),
+              question.schedule().askMicros(),
               message(),
               0,
               1);

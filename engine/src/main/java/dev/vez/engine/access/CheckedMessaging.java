@@ -3,6 +3,7 @@ package dev.vez.engine.access;
 import dev.vez.domain.access.Grant;
 import dev.vez.domain.access.Permissions;
 import dev.vez.domain.command.CancelMessages;
+import dev.vez.domain.command.DeclareSchedules;
 import dev.vez.domain.queue.stats.JobStatus;
 import dev.vez.ports.api.Caller;
 import dev.vez.ports.api.CancelRequest;
@@ -70,6 +71,14 @@ record CheckedMessaging(Caller caller, Messaging messaging) implements Messaging
         caller,
         permissions -> mayProduce(permissions, request.queue(), tenant),
         () -> messaging.cancel(new CancelRequest(request.queue(), tenant, request.uniqueKeys())));
+  }
+
+  @Override
+  public CompletionStage<Result<DeclareSchedules.Declared>> declareSchedules(PublishInput input) {
+    return AccessControl.ifPermitted(
+        caller,
+        permissions -> QueuePermission.check(permissions, Grant.Kind.ADMIN, input.queue()),
+        () -> messaging.declareSchedules(input));
   }
 
   /** Hides what workers have reported from callers that only have the view permission. */

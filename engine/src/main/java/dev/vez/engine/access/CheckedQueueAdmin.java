@@ -45,7 +45,12 @@ record CheckedQueueAdmin(AdminAccess access, Caller caller, CatalogueView queues
 
   @Override
   public CompletionStage<Result<Long>> redrive(Redrive redrive) {
-    return access.lasting(caller, RequiredRole.GLOBAL_ADMIN::check, () -> admin.redrive(redrive));
+    return access.lasting(
+        caller,
+        permissions ->
+            QueuePermission.toRedrive(
+                permissions, queues, redrive.deadLetterQueue(), redrive.destination()),
+        () -> admin.redrive(redrive));
   }
 
   @Override

@@ -1,24 +1,32 @@
 package dev.vez.engine.access;
 
 import dev.vez.domain.access.Grant;
+import dev.vez.domain.command.ChangeBatch;
 import dev.vez.domain.command.ChangeMessage;
+import dev.vez.domain.command.ChangeSchedule;
 import dev.vez.domain.id.MessageId;
 import dev.vez.domain.queue.stats.LanePage;
+import dev.vez.domain.record.SweepTask;
+import dev.vez.engine.catalogue.CatalogueView;
 import dev.vez.ports.api.Caller;
+import dev.vez.ports.api.JobKey;
 import dev.vez.ports.api.Peek;
 import dev.vez.ports.api.PeekedMessages;
 import dev.vez.ports.api.Purge;
 import dev.vez.ports.api.QueueMaintenance;
 import dev.vez.ports.api.RekeyProgress;
-import dev.vez.ports.api.RequiredRole;
 import dev.vez.ports.api.ScriptPreview;
+import dev.vez.ports.api.UnfinishedMembers;
 import dev.vez.ports.result.Done;
 import dev.vez.ports.result.Rejection;
 import dev.vez.ports.result.Result;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /** Queue repairs for one caller, who needs admin permission for the queue. */
-record CheckedQueueMaintenance(AdminAccess access, Caller caller, QueueMaintenance maintenance)
+record CheckedQueueMaintenance(
+    AdminAccess access, Caller caller, CatalogueView queues, QueueMaintenance maintenance)
     implements QueueMaintenance {
 
   /**
@@ -77,9 +85,45 @@ record CheckedQueueMaintenance(AdminAccess access, Caller caller, QueueMaintenan
         caller,
         permissions ->
             action == ChangeMessage.Action.REDRIVE
-                ? RequiredRole.GLOBAL_ADMIN.check(permissions)
+                ? QueuePermission.toRedrive(permissions, queues, queue, "")
                 : QueuePermission.check(permissions, Grant.Kind.ADMIN, queue),
         () -> maintenance.changeMessage(queue, place, action));
+  }
+
+  @Override
+  public CompletionStage<Result<Long>> retry(String queue, SweepTask.Retry filter) {
+    return access.lasting(
+        caller,
+        permissions -> QueuePermission.check(permissions, Grant.Kind.ADMIN, queue),
+        () -> maintenance.retry(queue, filter));
+  }
+
+  @Override
+  public CompletionStage<Result<Done>> changeBatch(
+      JobKey key, @Nullable MessageId followUp, ChangeBatch.Action action) {
+    return access.run(
+        caller,
+        permissions -> QueuePermission.check(permissions, Grant.Kind.ADMIN, key.queue()),
+        () -> maintenance.changeBatch(key, followUp, action));
+  }
+
+  @Override
+  public CompletionStage<Result<Done>> changeSchedule(JobKey key, ChangeSchedule.Action action) {
+    return access.run(
+        caller,
+        permissions -> QueuePermission.check(permissions, Grant.Kind.ADMIN, key.queue()),
+        () -> maintenance.changeSchedule(key, action));
+  }
+
+  @Override
+  public CompletionStage<Result<UnfinishedMembers>> batchMembers(
+      JobKey key, Predicate<String> queueFilter) {
+    return access.run(
+        caller,
+        permissions -> QueuePermission.check(permissions, Grant.Kind.VIEW, key.queue()),
+        () ->
+            maintenance.batchMembers(
+                key, queueFilter.and(name -> caller.permissions().allows(Grant.Kind.VIEW, name))));
   }
 
   @Override

@@ -86,7 +86,7 @@ public final class CheckedUseCases implements UseCases {
 
   @Override
   public QueueMaintenance maintenance(Caller caller) {
-    return new CheckedQueueMaintenance(adminAccess, caller, unchecked.maintenance());
+    return new CheckedQueueMaintenance(adminAccess, caller, queues, unchecked.maintenance());
   }
 
   @Override

@@ -6,8 +6,10 @@ import dev.vez.domain.catalogue.Catalogue;
 import dev.vez.engine.admission.RequestValidator;
 import dev.vez.engine.catalogue.CatalogueView;
 import dev.vez.engine.catalogue.QueueDescriptor;
+import dev.vez.ports.api.RequiredRole;
 import dev.vez.ports.result.Rejection;
 import java.util.Locale;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Checks the permission for a single queue. */
@@ -29,6 +31,29 @@ final class QueuePermission {
     QueueDescriptor queue = queues.find(name);
     boolean isCreatedTogether = queue != null && queue.id().index() == deadLetters.id().index();
     return isCreatedTogether ? null : check(permissions, Grant.Kind.ADMIN, deadLetters.name());
+  }
+
+  /**
+   * A redrive needs admin permission for the dead-letter queue and for each queue that it can fill.
+   *
+   * @param destination empty to return each message to its source
+   */
+  static @Nullable Rejection toRedrive(
+      Permissions permissions, CatalogueView queues, String deadLetters, String destination) {
+    if (!queues.isDeadLetterQueue(deadLetters)) {
+      return RequiredRole.GLOBAL_ADMIN.check(permissions); // Its messages may name any source.
+    }
+    String owner = Catalogue.isDeadLetterName(deadLetters) ? Catalogue.partnerOf(deadLetters) : "";
+    Stream<String> sources =
+        queues.all().stream()
+            .filter(each -> each.deadLetterQueue().equals(deadLetters))
+            .map(QueueDescriptor::name)
+            .sorted();
+    return Stream.concat(Stream.of(deadLetters, owner, destination), sources)
+        .filter(name -> !name.isEmpty())
+        .flatMap(name -> Stream.ofNullable(check(permissions, Grant.Kind.ADMIN, name)))
+        .findFirst()
+        .orElse(null);
   }
 
   /**

@@ -1,6 +1,9 @@
 package dev.vez.engine.admin;
 
+import dev.vez.domain.command.ChangeBatch;
 import dev.vez.domain.command.ChangeMessage;
+import dev.vez.domain.command.ChangeSchedule;
+import dev.vez.domain.command.Command;
 import dev.vez.domain.command.CommandOutcome;
 import dev.vez.domain.message.MessageState;
 import dev.vez.engine.catalogue.QueueDescriptor;
@@ -10,46 +13,73 @@ import dev.vez.ports.limit.Client;
 import dev.vez.ports.result.Done;
 import dev.vez.ports.result.Rejection;
 import dev.vez.ports.result.Result;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
-/** Retries, redrives or deletes one message. */
+/** Changes one message, batch or schedule. */
 final class ChangeRequest extends PendingRequest<Done> {
 
   private static final long RETRY_AFTER_MILLIS = 100;
 
-  private final QueueDescriptor queue;
-  private final ChangeMessage command;
+  /** Approximate maximum size of a tenant with a lane or unique key. */
+  private static final int TEXT_BYTES = 256;
 
-  private ChangeRequest(QueueDescriptor queue, ChangeMessage command) {
+  private final QueueDescriptor queue;
+  private final Command command;
+  private final Rejection notFound;
+  private final Rejection notApplicable;
+
+  private ChangeRequest(
+      QueueDescriptor queue, Command command, Rejection notFound, Rejection notApplicable) {
     this.queue = queue;
     this.command = command;
+    this.notFound = notFound;
+    this.notApplicable = notApplicable;
   }
 
-  /** Submits a request. The answer completes with its result. */
-  static void submit(
+  static CompletionStage<Result<Done>> submit(
       QueueGroup group,
-      String name,
+      QueueDescriptor queue,
       @Nullable MessagePlace at,
-      ChangeMessage.Action action,
-      CompletableFuture<Result<Done>> answer) {
-    QueueDescriptor queue = group.catalogue().queues().find(name);
-    if (queue == null) {
-      answer.complete(Result.rejected(new Rejection.QueueNotFound(name)));
-    } else if (at == null) {
-      answer.complete(Result.rejected(MessagePlace.INVALID));
-    } else if (at.state() == MessageState.LEASED) {
-      answer.complete(Result.rejected(notApplicable(action)));
-    } else {
-      ChangeRequest request =
-          new ChangeRequest(
-              queue,
-              new ChangeMessage(
-                  queue.id(), at.id(), at.tenant(), at.position(), at.place(), action));
-      CompletionStage<Void> _ = request.thenAccept(answer::complete);
-      group.submit(request);
+      ChangeMessage.Action action) {
+    if (at == null || at.state() == MessageState.LEASED) {
+      return completedFuture(
+          Result.rejected(at == null ? MessagePlace.INVALID : notApplicable(action)));
     }
+    return new ChangeRequest(
+            queue,
+            new ChangeMessage(queue.id(), at.id(), at.tenant(), at.position(), at.place(), action),
+            new Rejection.MessageNotFound(queue.name(), at.id().toString()),
+            notApplicable(action))
+        .submitTo(group);
+  }
+
+  static CompletionStage<Result<Done>> submit(
+      QueueGroup group, QueueDescriptor queue, ChangeBatch command) {
+    return new ChangeRequest(
+            queue,
+            command,
+            new Rejection.UniqueKeyNotFound(queue.name(), "batch"),
+            new Rejection.InvalidArgument(
+                "action",
+                "the batch was cancelled, so its follow-up cannot run; delete it to free its key"))
+        .submitTo(group);
+  }
+
+  static CompletionStage<Result<Done>> submit(
+      QueueGroup group, QueueDescriptor queue, ChangeSchedule command) {
+    return new ChangeRequest(
+            queue,
+            command,
+            new Rejection.UniqueKeyNotFound(queue.name(), "schedule"),
+            new Rejection.InvalidArgument(
+                "action", "the previous run has not ended; stop or delete that run first"))
+        .submitTo(group);
+  }
+
+  private ChangeRequest submitTo(QueueGroup group) {
+    group.submit(this);
+    return this;
   }
 
   private static Rejection notApplicable(ChangeMessage.Action action) {
@@ -58,6 +88,8 @@ final class ChangeRequest extends PendingRequest<Done> {
         switch (action) {
           case RETRY -> "only a scheduled or retrying message can be retried";
           case REDRIVE -> "only a dead letter whose original queue still exists can be redriven";
+          case DEAD_LETTER ->
+              "only a pending, scheduled or retrying message can be dead-lettered, and its queue needs a dead-letter queue";
           case DELETE -> "a running job cannot be deleted; stop the job instead";
         });
   }
@@ -68,27 +100,26 @@ final class ChangeRequest extends PendingRequest<Done> {
   }
 
   @Override
-  public ChangeMessage command() {
+  public Command command() {
     return command;
   }
 
   @Override
   public int bytes() {
-    return COMMAND_BYTES + command.tenant().length();
+    return COMMAND_BYTES + TEXT_BYTES;
   }
 
   @Override
   public void answered(CommandOutcome outcome) {
     switch ((ChangeMessage.Outcome) outcome) {
       case ChangeMessage.Changed() -> accept(Done.INSTANCE);
-      case ChangeMessage.NotFound() ->
-          refused(new Rejection.MessageNotFound(queue.name(), command.message().toString()));
-      case ChangeMessage.NotApplicable() -> refused(notApplicable(command.action()));
+      case ChangeMessage.NotFound() -> refused(notFound);
+      case ChangeMessage.NotApplicable() -> refused(notApplicable);
       case ChangeMessage.EntryFull() ->
           refused(
               new Rejection.ResourceExhausted(
                   "dead_letter_moves",
-                  "too many dead letters are being moved at once",
+                  "too many dead letters are being moved at once, or the message has just changed",
                   RETRY_AFTER_MILLIS));
     }
   }

@@ -5,7 +5,6 @@ import dev.vez.domain.command.NackVerdict;
 import dev.vez.domain.command.PauseLane;
 import dev.vez.domain.message.LaneRef;
 import dev.vez.domain.queue.stats.LanePage;
-import dev.vez.engine.admission.AdminCalls;
 import dev.vez.engine.admission.RequestLimits;
 import dev.vez.engine.admission.RequestValidator;
 import dev.vez.engine.admission.Utf8;
@@ -19,21 +18,20 @@ import dev.vez.ports.result.Result;
 import dev.vez.ports.runtime.Clock;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
-import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** Lists and pauses the lanes of a tenant. */
+/** Lists the lanes of a tenant, and pauses tenants and lanes. */
 final class LaneService {
   private static final int PAGE_MAX = 100;
   private static final long RETRY_AFTER_MILLIS = 1_000;
 
-  private final AdminCalls calls;
+  private final QueueCalls calls;
   private final QueueGroup group;
   private final RequestLimits limits;
   private final RequestValidator checks;
   private final Clock clock;
 
-  LaneService(AdminCalls calls, QueueGroup group, RequestLimits limits, Clock clock) {
+  LaneService(QueueCalls calls, QueueGroup group, RequestLimits limits, Clock clock) {
     this.calls = calls;
     this.group = group;
     this.limits = limits;
@@ -43,7 +41,7 @@ final class LaneService {
 
   CompletionStage<Result<LanePage>> list(String name, String tenant, String onlyLane, String from) {
     Rejection problem = check(name, tenant, onlyLane);
-    return withQueue(
+    return calls.admit(
         problem == null
             ? RequestValidator.size("page_token", from, LaneRef.NAME_BYTES_MAX)
             : problem,
@@ -65,9 +63,7 @@ final class LaneService {
 
   CompletionStage<Result<Done>> pause(String name, String tenant, String lane, long millis) {
     Rejection problem = check(name, tenant, lane);
-    if (problem == null && lane.isEmpty()) {
-      problem = new Rejection.InvalidArgument("lane", "must not be empty");
-    }
+
     if (problem == null && (millis < 0 || millis > NackVerdict.Retry.DELAY_MILLIS_MAX)) {
       problem =
           new Rejection.InvalidArgument(
@@ -75,7 +71,7 @@ final class LaneService {
               "must be 0 to %d milliseconds (7 days), but is %d"
                   .formatted(NackVerdict.Retry.DELAY_MILLIS_MAX, millis));
     }
-    return withQueue(
+    return calls.admit(
         problem,
         name,
         queue -> {
@@ -93,22 +89,6 @@ final class LaneService {
       problem = checks.effectiveTenant(tenant);
     }
     return problem == null ? RequestValidator.lane(lane) : problem;
-  }
-
-  private <T> CompletionStage<Result<T>> withQueue(
-      @Nullable Rejection problem,
-      String name,
-      Function<QueueDescriptor, CompletionStage<Result<T>>> call) {
-    return calls.admit(
-        problem,
-        answer -> {
-          QueueDescriptor queue = group.catalogue().queues().find(name);
-          if (queue == null) {
-            answer.complete(Result.rejected(new Rejection.QueueNotFound(name)));
-          } else {
-            CompletionStage<Void> _ = call.apply(queue).thenAccept(answer::complete);
-          }
-        });
   }
 
   private static final class PauseRequest extends PendingRequest<Done> {

@@ -13,6 +13,7 @@ import dev.vez.domain.queue.QueueQueries;
 import dev.vez.domain.queue.stats.JobStatus;
 import dev.vez.domain.queue.stats.MessagePage;
 import dev.vez.domain.queue.stats.MessageView;
+import dev.vez.domain.record.KeyState;
 import dev.vez.engine.admission.RequestValidator;
 import dev.vez.engine.admission.ScopedKey;
 import dev.vez.engine.admission.Utf8;
@@ -126,9 +127,13 @@ final class MessagePeeker {
    *
    * @param holders the consumers of the leased messages, by message
    * @param statuses of the messages with a unique key, by message
+   * @param runPlaces the places of unfinished runs, by schedule
    */
   private record Found(
-      MessagePage page, Map<MessageId, Holder> holders, Map<MessageId, JobStatus> statuses) {}
+      MessagePage page,
+      Map<MessageId, Holder> holders,
+      Map<MessageId, JobStatus> statuses,
+      Map<MessageId, String> runPlaces) {}
 
   /** One call. */
   private record Reading(
@@ -146,7 +151,11 @@ final class MessagePeeker {
                       find(queries, token)
                           .map(
                               page ->
-                                  new Found(page, holders(queries, page), statuses(queries, page))))
+                                  new Found(
+                                      page,
+                                      holders(queries, page),
+                                      statuses(queries, page),
+                                      runPlaces(queries, page))))
               .thenAccept(
                   result -> {
                     switch (result) {
@@ -242,6 +251,19 @@ final class MessagePeeker {
         }
       }
       return statuses;
+    }
+
+    private Map<MessageId, String> runPlaces(QueueQueries queries, MessagePage page) {
+      Map<MessageId, String> places = new HashMap<>();
+      for (MessageView each : page.messages()) {
+        if (each.kind() == RowKind.SCHEDULE) {
+          String runKey = KeyState.Schedule.runKeyOf(each.message().traits().uniqueKey());
+          for (MessageView run : queries.message(queue, runKey).orElseThrow().messages()) {
+            places.put(each.message().id(), MessagePlace.of(run).encode());
+          }
+        }
+      }
+      return places;
     }
 
     /** Returns where the page after this one begins, or null if there is none. */
@@ -343,12 +365,13 @@ final class MessagePeeker {
           view.message()
               .with(
                   new MessageTraits(
-                      ScopedKey.keyOf(
-                          traits.released() == null
-                              ? traits.uniqueKey()
-                              : traits.released().uniqueKey()),
-                      traits.sinceMicros(),
-                      traits.expiresMicros()),
+                          ScopedKey.keyOf(
+                              traits.released() == null
+                                  ? traits.uniqueKey()
+                                  : traits.released().uniqueKey()),
+                          traits.sinceMicros(),
+                          traits.expiresMicros())
+                      .withRun(traits.run()),
                   view.message().publishedAtMillis()),
           stored.content(),
           stored.payloadBytes(),
@@ -361,7 +384,14 @@ final class MessagePeeker {
           found.holders.get(id),
           MessagePlace.of(view).encode(),
           failure != null && isList() ? failure.withoutStackTrace() : failure,
-          status.details());
+          status.details(),
+          status.details() instanceof KeyState.Batch batch
+              ? Math.max(0, group.logTimeMicros() - batch.progressMicros()) / 1_000
+              : 0,
+          new PeekedMessages.Links(
+              stored.content().requestedTenant(),
+              StoredMessage.batchOf(view.message(), group.catalogue().queues()),
+              found.runPlaces.getOrDefault(id, "")));
     }
 
     private long millisUntil(long micros) {

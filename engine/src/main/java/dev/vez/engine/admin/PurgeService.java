@@ -27,17 +27,14 @@ final class PurgeService {
   static @Nullable Rejection check(Purge purge, RequestValidator checks) {
     Rejection problem = RequestValidator.existingQueue("queue", purge.queue());
     if (problem == null) {
-      problem = checks.tenantFilter(purge.tenant());
-    }
-    if (problem == null) {
-      problem = RequestValidator.laneOf(purge.tenant(), purge.lane());
+      problem = checks.filters(purge.tenant(), purge.lane(), purge.error());
     }
     if (problem == null
         && purge.isReset()
-        && (purge.tenant() != null || purge.olderThanMillis() != 0)) {
+        && (purge.tenant() != null || purge.error() != null || purge.olderThanMillis() != 0)) {
       problem =
           new Rejection.InvalidArgument(
-              "reset", "reset cannot be combined with tenant, lane or older_than_ms");
+              "reset", "reset cannot be combined with tenant, lane, error or older_than_ms");
     }
     return problem == null && purge.olderThanMillis() < 0
         ? new Rejection.InvalidArgument(
@@ -60,14 +57,18 @@ final class PurgeService {
         purge.isReset()
             ? SweepTask.Purge.resetting()
             : new SweepTask.Purge(
-                purge.tenant(), publishedBeforeMillis, /* isCancellation= */ false, purge.lane()),
+                purge.tenant(),
+                publishedBeforeMillis,
+                /* isCancellation= */ false,
+                purge.lane(),
+                purge.error()),
         answer);
   }
 
-  /** Starts a purge or a cancellation, and completes the answer as {@link #run} does. */
+  /** Starts a purge, cancellation or retry, and completes the answer as {@link #run} does. */
   void start(
       String name,
-      SweepTask.Purge task,
+      SweepTask task,
       CompletableFuture<Result<CompletionStage<Result<Long>>>> answer) {
     QueueDescriptor queue = group.catalogue().queues().find(name);
     if (queue == null) {

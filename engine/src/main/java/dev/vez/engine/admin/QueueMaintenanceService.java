@@ -1,6 +1,8 @@
 package dev.vez.engine.admin;
 
+import dev.vez.domain.command.ChangeBatch;
 import dev.vez.domain.command.ChangeMessage;
+import dev.vez.domain.command.ChangeSchedule;
 import dev.vez.domain.id.MessageId;
 import dev.vez.domain.id.QueueId;
 import dev.vez.domain.id.SweepId;
@@ -10,13 +12,16 @@ import dev.vez.engine.admission.AdminCalls;
 import dev.vez.engine.admission.OperationLimit;
 import dev.vez.engine.admission.RequestLimits;
 import dev.vez.engine.admission.RequestValidator;
+import dev.vez.engine.admission.ScopedKey;
 import dev.vez.engine.delivery.QueueGroup;
+import dev.vez.ports.api.JobKey;
 import dev.vez.ports.api.Peek;
 import dev.vez.ports.api.PeekedMessages;
 import dev.vez.ports.api.Purge;
 import dev.vez.ports.api.QueueMaintenance;
 import dev.vez.ports.api.RekeyProgress;
 import dev.vez.ports.api.ScriptPreview;
+import dev.vez.ports.api.UnfinishedMembers;
 import dev.vez.ports.hooks.HookCompiler;
 import dev.vez.ports.result.Done;
 import dev.vez.ports.result.Rejection;
@@ -27,6 +32,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.BiFunction;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** Service for repairing queues. */
@@ -37,6 +43,7 @@ public final class QueueMaintenanceService implements QueueMaintenance {
 
   private final OperationLimit readers = new OperationLimit(READERS_MAX);
   private final AdminCalls calls;
+  private final QueueCalls queueCalls;
   private final QueueGroup group;
   private final RequestValidator checks;
   private final MessagePeeker peeker;
@@ -57,11 +64,12 @@ public final class QueueMaintenanceService implements QueueMaintenance {
       Clock clock,
       Executor executor) {
     this.calls = calls;
+    this.queueCalls = new QueueCalls(calls, group.catalogue().queues());
     this.group = group;
     this.checks = new RequestValidator(limits);
     this.peeker = new MessagePeeker(group);
     this.purging = new PurgeService(group, clock);
-    this.lanes = new LaneService(calls, group, limits, clock);
+    this.lanes = new LaneService(queueCalls, group, limits, clock);
     this.rekeying = new RekeyService(group, rekeyFailures, compiler, executor);
   }
 
@@ -99,10 +107,49 @@ public final class QueueMaintenanceService implements QueueMaintenance {
   @Override
   public CompletionStage<Result<Done>> changeMessage(
       String queue, String place, ChangeMessage.Action action) {
-    return calls.admit(
+    return queueCalls.admit(
         RequestValidator.existingQueue("queue", queue),
-        answer ->
-            ChangeRequest.submit(group, queue, MessagePlace.decode(place, checks), action, answer));
+        queue,
+        found -> ChangeRequest.submit(group, found, MessagePlace.decode(place, checks), action));
+  }
+
+  @Override
+  public CompletionStage<Result<Long>> retry(String queue, SweepTask.Retry filter) {
+    Rejection problem = RequestValidator.existingQueue("queue", queue);
+    return admitUntilStarted(
+        problem == null ? checks.filters(filter.tenant(), filter.lane(), filter.error()) : problem,
+        answer -> purging.start(queue, filter, answer));
+  }
+
+  @Override
+  public CompletionStage<Result<Done>> changeBatch(
+      JobKey key, @Nullable MessageId followUp, ChangeBatch.Action action) {
+    String scoped = ScopedKey.of(key.tenant(), key.uniqueKey());
+    return queueCalls.admit(
+        RequestValidator.jobKey(key),
+        key.queue(),
+        queue ->
+            ChangeRequest.submit(
+                group, queue, new ChangeBatch(queue.id(), scoped, followUp, action)));
+  }
+
+  @Override
+  public CompletionStage<Result<Done>> changeSchedule(JobKey key, ChangeSchedule.Action action) {
+    String scoped = ScopedKey.of(key.tenant(), key.uniqueKey());
+    return queueCalls.admit(
+        RequestValidator.jobKey(key),
+        key.queue(),
+        queue ->
+            ChangeRequest.submit(group, queue, new ChangeSchedule(queue.id(), scoped, action)));
+  }
+
+  @Override
+  public CompletionStage<Result<UnfinishedMembers>> batchMembers(
+      JobKey key, Predicate<String> queueFilter) {
+    return queueCalls.admit(
+        RequestValidator.jobKey(key),
+        key.queue(),
+        queue -> MemberScan.run(group, queue, key, queueFilter));
   }
 
   @Override

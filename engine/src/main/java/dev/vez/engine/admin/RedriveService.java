@@ -1,13 +1,11 @@
 package dev.vez.engine.admin;
 
 import dev.vez.domain.catalogue.Catalogue;
-import dev.vez.domain.command.NackMessage;
 import dev.vez.domain.config.Target;
 import dev.vez.domain.id.QueueId;
 import dev.vez.domain.record.SweepTask;
 import dev.vez.engine.admission.GroupDisk;
 import dev.vez.engine.admission.RequestValidator;
-import dev.vez.engine.admission.Utf8;
 import dev.vez.engine.catalogue.CatalogueView;
 import dev.vez.engine.catalogue.QueueDescriptor;
 import dev.vez.engine.delivery.QueueGroup;
@@ -36,7 +34,7 @@ final class RedriveService {
     Rejection problem =
         RequestValidator.existingQueue("dead_letter_queue", redrive.deadLetterQueue());
     if (problem == null) {
-      problem = checks.tenantFilter(redrive.tenant());
+      problem = checks.filters(redrive.tenant(), redrive.lane(), redrive.error());
     }
     if (problem == null && !redrive.destination().isEmpty()) {
       problem =
@@ -60,16 +58,13 @@ final class RedriveService {
                   + " messages per second, but is "
                   + redrive.ratePerSecond());
     }
-    String error = redrive.error();
     if (problem == null
-        && error != null
-        && (redrive.isDryRun() || Utf8.sizeOf(error) > NackMessage.ERROR_BYTES_MAX)) {
+        && redrive.isDryRun()
+        && (redrive.error() != null || !redrive.lane().isEmpty())) {
       problem =
           new Rejection.InvalidArgument(
-              "error",
-              "must be at most "
-                  + NackMessage.ERROR_BYTES_MAX
-                  + " bytes, and cannot be used in a dry run, which does not read the messages");
+              redrive.error() == null ? "lane" : "error",
+              "cannot be used in a dry run, which does not read the messages");
     }
     return problem;
   }
@@ -112,7 +107,8 @@ final class RedriveService {
               redrive.tenant(),
               redrive.error(),
               (int) redrive.ratePerSecond(),
-              !redrive.destination().isEmpty());
+              !redrive.destination().isEmpty(),
+              redrive.lane());
       new SweepRequest<>(queue, task, group::whenSwept).submitTo(group, answer);
     }
   }

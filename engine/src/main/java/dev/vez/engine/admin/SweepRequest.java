@@ -10,12 +10,13 @@ import dev.vez.engine.group.PendingRequest;
 import dev.vez.ports.limit.Client;
 import dev.vez.ports.result.Rejection;
 import dev.vez.ports.result.Result;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 
 /**
- * Starts a purge, redrive or rekey.
+ * Starts a purge, retry, redrive or rekey.
  *
  * @param <T> type of the result when it has started
  */
@@ -49,8 +50,10 @@ final class SweepRequest<T> extends PendingRequest<T> {
 
   @Override
   public int bytes() {
-    String tenant = task.tenant();
-    return COMMAND_BYTES + (tenant == null ? 0 : tenant.length());
+    return COMMAND_BYTES
+        + Objects.requireNonNullElse(task.tenant(), "").length()
+        + task.lane().length()
+        + Objects.requireNonNullElse(task.error(), "").length();
   }
 
   @Override
@@ -60,7 +63,13 @@ final class SweepRequest<T> extends PendingRequest<T> {
       case StartSweep.AlreadyRunning() ->
           refused(
               new Rejection.AlreadyRunning(
-                  task instanceof SweepTask.Purge ? "purge" : "redrive", queue.name()));
+                  switch (task) {
+                    case SweepTask.Purge _ -> "purge";
+                    case SweepTask.Retry _ -> "retry";
+                    case SweepTask.Redrive _ -> "redrive";
+                    case SweepTask.Rekey _ -> "rekey";
+                  },
+                  queue.name()));
       case CommandOutcome.QueueNotFound() -> refused(new Rejection.QueueNotFound(queue.name()));
     }
   }

@@ -3,6 +3,7 @@ package dev.vez.engine.admission;
 import dev.vez.domain.access.Grant;
 import dev.vez.domain.catalogue.Catalogue;
 import dev.vez.domain.command.ExtendLease;
+import dev.vez.domain.command.NackMessage;
 import dev.vez.domain.config.Setting;
 import dev.vez.domain.config.TenantSettings;
 import dev.vez.domain.id.MessageId;
@@ -16,6 +17,7 @@ import dev.vez.domain.message.RetryKey;
 import dev.vez.domain.message.WorkReport;
 import dev.vez.ports.api.ApiKeyAdmin;
 import dev.vez.ports.api.CancelRequest;
+import dev.vez.ports.api.JobKey;
 import dev.vez.ports.api.Lookup;
 import dev.vez.ports.api.PublishInput;
 import dev.vez.ports.delivery.BatchKey;
@@ -317,6 +319,26 @@ public final class RequestValidator {
             "must be %d to %d milliseconds (ten years), but is %d"
                 .formatted(
                     Recurrence.EVERY_MILLIS_MIN, Publication.MILLIS_MAX, rule.everyMillis()));
+  }
+
+  /** Checks the filters of a purge, retry or redrive; null or an empty lane selects all. */
+  public @Nullable Rejection filters(@Nullable String tenant, String lane, @Nullable String error) {
+    Rejection problem = tenantFilter(tenant);
+    if (problem == null) {
+      problem = laneOf(tenant, lane);
+    }
+    return problem == null && error != null
+        ? size("error", error, NackMessage.ERROR_BYTES_MAX)
+        : problem;
+  }
+
+  /** Checks the key of a batch or schedule. */
+  public static @Nullable Rejection jobKey(JobKey key) {
+    Rejection problem = existingQueue("queue", key.queue());
+    if (problem == null) {
+      problem = uniqueKeys("unique_key", List.of(key.uniqueKey()));
+    }
+    return problem == null ? tenant(key.tenant()) : problem;
   }
 
   /** Checks all fields of a lookup. */

@@ -1,5 +1,7 @@
 package dev.vez.engine.admission;
 
+import dev.vez.domain.record.KeyState;
+
 /**
  * Scopes unique keys and idempotency keys to a tenant. The state machine only knows strings that
  * are unique in a queue, so they are stored with the tenant as a prefix. The tenant's length comes
@@ -21,8 +23,14 @@ public final class ScopedKey {
     return key.isEmpty() ? "" : Integer.toString(tenant.length()) + END_OF_LENGTH + tenant + key;
   }
 
-  /** Returns the key that was passed to {@link #of}. */
+  /**
+   * Returns the key that was passed to {@link #of}. Returns an empty string for the internal key of
+   * a schedule's run.
+   */
   public static String keyOf(String scoped) {
+    if (KeyState.Schedule.isRunKey(scoped)) {
+      return "";
+    }
     int end = scoped.indexOf(END_OF_LENGTH);
     return end < 0 ? scoped : scoped.substring(end + 1 + Integer.parseInt(scoped, 0, end, 10));
   }

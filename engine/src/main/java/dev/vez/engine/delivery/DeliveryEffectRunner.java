@@ -7,13 +7,11 @@ import dev.vez.domain.id.LeaseId;
 import dev.vez.domain.id.MessageId;
 import dev.vez.domain.id.MessagePosition;
 import dev.vez.domain.id.QueueId;
-import dev.vez.domain.message.BatchRef;
 import dev.vez.domain.message.Bytes;
 import dev.vez.domain.message.FailureHistory;
 import dev.vez.engine.admission.ScopedKey;
 import dev.vez.engine.catalogue.CatalogueView;
 import dev.vez.engine.group.LogClock;
-import dev.vez.ports.delivery.BatchKey;
 import dev.vez.ports.delivery.Delivery;
 import dev.vez.ports.delivery.MessageContent;
 import dev.vez.ports.result.Rejection;
@@ -201,19 +199,7 @@ final class DeliveryEffectRunner {
             : 0,
         ScopedKey.keyOf(key),
         key.isEmpty() ? Bytes.EMPTY : deliver.progress(),
-        batchOf(deliver));
-  }
-
-  /** Returns null if the message is in no batch, or the queue of the follow-up was deleted. */
-  private @Nullable BatchKey batchOf(Deliver deliver) {
-    BatchRef batch = deliver.message().traits().batch();
-    if (batch == null) {
-      return null;
-    }
-    String queue = queues.nameOf(batch.queue());
-    return queue == null
-        ? null
-        : new BatchKey(queue, ScopedKey.keyOf(batch.uniqueKey()), batch.id().toString());
+        StoredMessage.batchOf(deliver.message(), queues));
   }
 
   private long millisLeft(long deadlineMicros) {

@@ -2,6 +2,7 @@ package dev.vez.engine.delivery;
 
 import dev.vez.domain.command.AckAndPublish;
 import dev.vez.domain.command.AckMessages;
+import dev.vez.domain.command.ChangeMessage;
 import dev.vez.domain.command.Command;
 import dev.vez.domain.command.CommandOutcome;
 import dev.vez.domain.command.FailLeases;
@@ -188,6 +189,10 @@ public final class QueueMetrics {
         long stored = each.messages().stream().filter(it -> !skippedIds.contains(it.id())).count();
         add(of(each.queue(), tallies), QueueEvent.PUBLISHED, stored);
       }
+    } else if (command instanceof ChangeMessage change
+        && change.action() == ChangeMessage.Action.DEAD_LETTER
+        && outcome instanceof ChangeMessage.Changed) {
+      add(of(change.queue(), tallies), QueueEvent.DEAD_LETTERED, 1);
     } else if (command instanceof StopJob stop && outcome instanceof StopJob.Stopping) {
       add(of(stop.queue(), tallies), QueueEvent.STOPPED, 1);
     } else if (command instanceof FailLeases fail

@@ -101,9 +101,14 @@ final class EnqueueHookStage {
    * them. Never blocks.
    */
   void enter(PendingPublish call) {
+    enter(call, () -> call.submit(group::submit));
+  }
+
+  /** Like {@link #enter(PendingPublish)}, but runs {@code submit} when no message is left. */
+  void enter(PendingPublish call, Runnable submit) {
     if (call.queue().onEnqueue() != null) {
       if (runner.isEnabled()) {
-        threads.enter(new Task(call));
+        threads.enter(new Task(call, submit));
       } else {
         // Otherwise the message would lack its tenant and shared limits.
         call.refused(new Rejection.ScriptFailed(call.queue().name(), ScriptRunner.OFF));
@@ -113,7 +118,7 @@ final class EnqueueHookStage {
     while (call.hasNext()) {
       judgeNext(call, call.queue());
     }
-    call.submit(group::submit);
+    submit.run();
   }
 
   /** Resolves or rejects the next message, with the script and the settings of {@code queue}. */
@@ -230,9 +235,11 @@ final class EnqueueHookStage {
     private static final int MESSAGES_AT_ONCE = 8;
 
     private final PendingPublish call;
+    private final Runnable submit;
 
-    Task(PendingPublish call) {
+    Task(PendingPublish call, Runnable submit) {
       this.call = call;
+      this.submit = submit;
     }
 
     @Override
@@ -259,7 +266,7 @@ final class EnqueueHookStage {
         judgeNext(call, current == null ? call.queue() : current);
       }
       if (!call.hasNext()) {
-        call.submit(group::submit);
+        submit.run();
       }
     }
 

@@ -2,6 +2,7 @@ package dev.vez.engine.messaging;
 
 import dev.vez.domain.command.CancelMessages;
 import dev.vez.domain.command.CloseBatch;
+import dev.vez.domain.command.DeclareSchedules;
 import dev.vez.domain.command.ExtendLease;
 import dev.vez.domain.command.NackMessage;
 import dev.vez.domain.command.NackVerdict;
@@ -194,6 +195,26 @@ public final class MessagingService implements Messaging, FailureJudge {
                 request.uniqueKeys().stream()
                     .map(key -> ScopedKey.of(request.tenant(), key))
                     .toList()));
+  }
+
+  @Override
+  public CompletionStage<Result<DeclareSchedules.Declared>> declareSchedules(PublishInput input) {
+    Rejection refusal = refusal(PendingDeclaration.check(input, checks));
+    if (refusal != null) {
+      return rejected(refusal);
+    }
+    QueueDescriptor queue = catalogue.find(input.queue());
+    if (queue == null) {
+      return notFound(input.queue(), null);
+    }
+    Rejection full = PendingDeclaration.isSmall(input) ? null : disk.refusal(queue.client());
+    if (full != null) {
+      return rejected(full);
+    }
+    PendingPublish publish = new PendingPublish(queue, input, limits, nameMemory, batches);
+    PendingDeclaration call = PendingDeclaration.of(publish);
+    enqueueHooks.enter(publish, () -> call.submit(group));
+    return call;
   }
 
   @Override

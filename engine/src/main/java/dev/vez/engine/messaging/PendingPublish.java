@@ -220,6 +220,11 @@ final class PendingPublish extends PendingRequest<List<Result<PublishedMessage>>
     return results.getLast();
   }
 
+  /** Returns the results of the messages that were resolved or rejected so far. */
+  List<Result<PublishedMessage>> results() {
+    return results;
+  }
+
   /** Returns the maximum size of a command, which may be slightly larger than one message. */
   static int bytesMax(RequestLimits limits) {
     return limits.messageBytesMax() + LOG_ROOM_BYTES;

@@ -6,6 +6,7 @@ import dev.vez.domain.command.RunSchedules;
 import dev.vez.domain.effect.ScheduleDue;
 import dev.vez.domain.id.QueueId;
 import dev.vez.domain.message.Bytes;
+import dev.vez.domain.message.MessageTraits;
 import dev.vez.domain.message.NewMessage;
 import dev.vez.domain.record.KeyState;
 import dev.vez.engine.admission.GroupDisk;
@@ -204,7 +205,9 @@ final class ScheduleRunner {
     private void answer(ScheduleDue question, StoredMessage stored) {
       KeyState.Schedule schedule = question.schedule();
       long nowMillis = clock.wallMillis();
-      if (!schedule.rule().isInterval() && nowMillis < schedule.plannedMillis()) {
+      if (schedule.requestedMicros() == 0
+          && !schedule.rule().isInterval()
+          && nowMillis < schedule.plannedMillis()) {
         add(question, null, schedule.plannedMillis(), nowMillis);
         return;
       }
@@ -212,7 +215,10 @@ final class ScheduleRunner {
         case Result.Accepted<Long>(var nextMillis) -> {
           NewMessage run = runOf(question, stored, nowMillis);
           if (run != null) {
-            add(question, run, nextMillis, nowMillis);
+            String key = ScopedKey.keyOf(question.message().traits().uniqueKey());
+            long plannedMillis =
+                schedule.requestedMicros() == 0 ? schedule.plannedMillis() : nowMillis;
+            add(question, run.as(new MessageTraits.Run(key, plannedMillis)), nextMillis, nowMillis);
           }
         }
         case Result.Rejected<Long>(var reason) -> warn(question, reason.toString());
@@ -264,11 +270,11 @@ final class ScheduleRunner {
           new RunSchedules.Answer(
               uniqueKey,
               question.message().id(),
-              question.schedule().dueMicros(),
+              question.schedule().askMicros(),
               run,
               nextMillis,
               nextMillis - nowMillis));
-      bytes += 2 * COMMAND_BYTES + uniqueKey.length();
+      bytes += 2 * COMMAND_BYTES + 2 * uniqueKey.length();
     }
 
     private void warn(ScheduleDue question, String reason) {

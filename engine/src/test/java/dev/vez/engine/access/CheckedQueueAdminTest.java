@@ -12,27 +12,37 @@ import dev.vez.domain.config.TextMap;
 import dev.vez.domain.id.LeaseId;
 import dev.vez.domain.id.MessageId;
 import dev.vez.domain.message.Bytes;
+import dev.vez.domain.message.OnConflict;
 import dev.vez.domain.record.RecordKey;
 import dev.vez.domain.record.SettingsRecord;
 import dev.vez.engine.TestNode;
 import dev.vez.ports.api.ApiKeyAdmin;
 import dev.vez.ports.api.Caller;
 import dev.vez.ports.api.ConfigEntry;
+import dev.vez.ports.api.JobKey;
 import dev.vez.ports.api.Monitoring;
 import dev.vez.ports.api.NewApiKey;
 import dev.vez.ports.api.NewQueue;
 import dev.vez.ports.api.Peek;
 import dev.vez.ports.api.PeekedMessages.PeekedMessage;
+import dev.vez.ports.api.PublishInput;
 import dev.vez.ports.api.QueueAdmin;
 import dev.vez.ports.api.QueueMaintenance;
 import dev.vez.ports.api.QueueSummary;
+import dev.vez.ports.api.Redrive;
 import dev.vez.ports.api.RequiredRole;
 import dev.vez.ports.api.SettingsAdmin;
+import dev.vez.ports.api.UnfinishedMembers;
+import dev.vez.ports.delivery.BatchKey;
 import dev.vez.ports.delivery.MessageContent;
+import dev.vez.ports.delivery.PublishOptions;
 import dev.vez.ports.hooks.EnqueueHookOutput;
 import dev.vez.ports.result.Rejection;
+import dev.vez.ports.result.Result;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletionStage;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -317,6 +327,85 @@ class CheckedQueueAdminTest {
     node.accepted(admin.changeMessage("orders", place, Action.DELETE));
     assertThat(node.accepted(viewer.lanes("orders", "acme", "", "")).lanes()).hasSize(1);
     assertThat(node.summary("orders").depth()).isZero();
+  }
+
+  @Test
+  void shouldLetAnAdminRedriveOnlyIntoItsOwnQueues() {
+    node.createQueue("orders");
+    node.createQueue("shared");
+    node.published("orders.dlq", "body");
+    node.createQueue("mine", Settings.of(Setting.DEAD_LETTER_QUEUE, "shared"));
+    node.createQueue("theirs", Settings.of(Setting.DEAD_LETTER_QUEUE, "shared"));
+    Caller application = adminOf("orders", "orders.dlq", "mine", "shared");
+
+    assertNeedsDeadLetters(node.rejected(redrive(adminOf("orders"), "orders.dlq", "")));
+    assertThat(node.rejected(redrive(adminOf("orders.dlq"), "orders.dlq", "")).toString())
+        .contains("queue \"orders\"");
+    assertThat(node.rejected(redrive(application, "orders.dlq", "theirs")).toString())
+        .contains("admin:theirs");
+    assertThat(node.rejected(redrive(application, "shared", "")).toString())
+        .contains("admin:theirs");
+    assertThat(node.accepted(redrive(application, "orders.dlq", ""))).isOne();
+  }
+
+  @Test
+  void shouldListBatchMembersOnlyInVisibleQueuesAndRunningOnesFirst() {
+    node.createQueue("orders");
+    node.createQueue("other");
+    MessageId followUp =
+        publish(
+            "orders",
+            PublishOptions.NONE.withKey("import", OnConflict.FAIL).withBatch(null, 60_000));
+    PublishOptions member =
+        PublishOptions.NONE.withBatch(new BatchKey("orders", "import", followUp.toString()), 0);
+    node.accepted(
+        node.engine()
+            .messaging()
+            .publish(
+                TestNode.batch(
+                    "orders", 1, Collections.nCopies(1_000, "unrelated").toArray(String[]::new))));
+    MessageId pending = publish("orders", member);
+    MessageId running = publish("other", member);
+    node.consume("other", 1);
+
+    assertThat(membersSeenBy(caller(ROOT)).members())
+        .map(it -> it.view().message().id())
+        .containsExactly(running, pending);
+    UnfinishedMembers visible = membersSeenBy(ownerOf(new Grant(Grant.Kind.VIEW, "orders")));
+    assertThat(visible.members()).map(UnfinishedMembers.Member::queue).containsExactly("orders");
+    assertThat(visible.total()).isEqualTo(2);
+    assertThat(visible.isTruncated()).isFalse();
+
+    for (int i = 0; i < 99; i++) {
+      publish("other", member);
+    }
+    UnfinishedMembers many = membersSeenBy(caller(ROOT));
+    assertThat(many.members()).hasSize(100);
+    assertThat(many.isTruncated()).isTrue();
+  }
+
+  private UnfinishedMembers membersSeenBy(Caller caller) {
+    return node.accepted(
+        clients
+            .useCases()
+            .maintenance(caller)
+            .batchMembers(new JobKey("orders", "", "import"), _ -> true));
+  }
+
+  private MessageId publish(String queue, PublishOptions options) {
+    return node.accepted(
+        node.publish(
+            queue,
+            new PublishInput.Message(
+                MessageContent.of(Map.of(), TestNode.bytes("job")), "", options),
+            1));
+  }
+
+  private CompletionStage<Result<Long>> redrive(Caller caller, String queue, String destination) {
+    return clients
+        .useCases()
+        .queues(caller)
+        .redrive(new Redrive(queue, 0, null, null, 0, false, destination, false, ""));
   }
 
   private List<Object> seenBy(Caller caller) {

@@ -127,7 +127,7 @@ class LanesTest {
     assertThat(
             List.of(
                 node.rejected(send(tooLong, "m")),
-                node.rejected(maintenance.pauseLane(QUEUE, TENANT, "", 1)),
+                node.rejected(maintenance.pauseLane(QUEUE, TENANT, "x".repeat(129), 1)),
                 node.rejected(maintenance.pauseLane(QUEUE, "", "a", 1)),
                 node.rejected(maintenance.pauseLane(QUEUE, TENANT, "a", 604_800_001)),
                 node.rejected(maintenance.lanes(QUEUE, TENANT, "", tooLong)),

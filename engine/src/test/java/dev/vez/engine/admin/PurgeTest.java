@@ -57,9 +57,10 @@ class PurgeTest {
     node.scheduler.runReady();
     QueueMaintenance maintenance = node.engine().maintenance();
 
-    assertThat(node.rejected(maintenance.purge(new Purge(QUEUE, "acme", 0, "", true))))
+    assertThat(node.rejected(maintenance.purge(new Purge(QUEUE, "acme", 0, "", true, null))))
         .isInstanceOf(Rejection.InvalidArgument.class);
-    assertThat(node.accepted(maintenance.purge(new Purge(QUEUE, null, 0, "", true)))).isEqualTo(30);
+    assertThat(node.accepted(maintenance.purge(new Purge(QUEUE, null, 0, "", true, null))))
+        .isEqualTo(30);
 
     assertThat(node.summary(QUEUE).depth()).isZero();
     assertThat(sink.deliveries()).hasSize(2);

@@ -8,11 +8,14 @@ import dev.vez.domain.command.AddMember;
 import dev.vez.domain.command.AttachConsumer;
 import dev.vez.domain.command.BecomeLeader;
 import dev.vez.domain.command.CancelMessages;
+import dev.vez.domain.command.ChangeBatch;
 import dev.vez.domain.command.ChangeMessage;
+import dev.vez.domain.command.ChangeSchedule;
 import dev.vez.domain.command.ChangeSettings;
 import dev.vez.domain.command.CloseBatch;
 import dev.vez.domain.command.Command;
 import dev.vez.domain.command.CreateApiKey;
+import dev.vez.domain.command.DeclareSchedules;
 import dev.vez.domain.command.DeleteQueue;
 import dev.vez.domain.command.DetachConsumer;
 import dev.vez.domain.command.ExtendLease;
@@ -223,6 +226,17 @@ public final class SampleCommands {
         new StartSweep(QUEUE, new SweepTask.Purge(null, Long.MAX_VALUE)),
         new StartSweep(QUEUE, SweepTask.Purge.cancelling("tenant")),
         new StartSweep(QUEUE, new SweepTask.Rekey()),
+        new StartSweep(QUEUE, new SweepTask.Retry("acme", "lane", "timeout")),
+        new ChangeBatch(QUEUE, "import", new MessageId(1, 2), ChangeBatch.Action.RELEASE),
+        new ChangeBatch(QUEUE, "import", null, ChangeBatch.Action.DELETE),
+        new ChangeSchedule(QUEUE, "nightly", ChangeSchedule.Action.PAUSE),
+        new DeclareSchedules(
+            QUEUE,
+            List.of(
+                new NewMessage(
+                        new MessageId(3, 4), "acme", 1, List.of(), 5, Bytes.wrap(new byte[] {6}))
+                    .with(new Publication.Schedule("nightly", Recurrence.every(7_000), 8, 9))),
+            10),
         new RekeyMessages(
             QUEUE,
             new SweepId(55, 56),

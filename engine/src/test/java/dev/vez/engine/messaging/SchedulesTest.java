@@ -3,6 +3,9 @@ package dev.vez.engine.messaging;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.vez.domain.command.CancelMessages;
+import dev.vez.domain.command.ChangeMessage;
+import dev.vez.domain.command.ChangeSchedule;
+import dev.vez.domain.command.DeclareSchedules;
 import dev.vez.domain.config.Setting;
 import dev.vez.domain.config.Settings;
 import dev.vez.domain.config.SettingsChange;
@@ -16,18 +19,26 @@ import dev.vez.engine.RecordingSink;
 import dev.vez.engine.TestNode;
 import dev.vez.ports.api.CancelRequest;
 import dev.vez.ports.api.Explanation;
+import dev.vez.ports.api.JobKey;
 import dev.vez.ports.api.Lookup;
 import dev.vez.ports.api.Peek;
+import dev.vez.ports.api.PeekedMessages;
 import dev.vez.ports.api.PublishInput;
 import dev.vez.ports.api.Purge;
+import dev.vez.ports.api.QueueMaintenance;
+import dev.vez.ports.api.Redrive;
+import dev.vez.ports.delivery.Delivery;
 import dev.vez.ports.delivery.MessageContent;
 import dev.vez.ports.delivery.PublishOptions;
 import dev.vez.ports.hooks.EnqueueHookOutput;
+import dev.vez.ports.result.Done;
 import dev.vez.ports.result.Rejection;
 import dev.vez.ports.result.Result;
 import java.time.Instant;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
@@ -93,13 +104,13 @@ class SchedulesTest {
   }
 
   @Test
-  void shouldStartAnewWithAnotherRuleButNotOverlapTheLastRun() {
+  void shouldCountAnotherIntervalFromTheLastRunAndNotOverlapIt() {
     publish("a", EVERY_MINUTE);
     advance(90_000);
 
     publish("b", Recurrence.every(50_000));
 
-    assertThat(lookup().dueInMillis()).isBetween(49_900L, 50_000L);
+    assertThat(lookup().dueInMillis()).isBetween(19_900L, 20_000L);
     advance(50_100);
     assertThat(schedule().runs().skipped()).isEqualTo(1);
     assertThat(node.summary(QUEUE).depth()).isEqualTo(1);
@@ -243,7 +254,8 @@ class SchedulesTest {
     advance(61_000);
 
     assertThat(
-            node.accepted(node.engine().maintenance().purge(new Purge(QUEUE, null, 0, "", true))))
+            node.accepted(
+                node.engine().maintenance().purge(new Purge(QUEUE, null, 0, "", true, null))))
         .isOne();
 
     advance(60_000);
@@ -294,6 +306,157 @@ class SchedulesTest {
         .isInstanceOfSatisfying(
             Rejection.InvalidArgument.class, it -> assertThat(it.field()).isEqualTo(field));
     assertThat(lookup().message()).extracting(message -> message.id()).isEqualTo(old);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"60000, ''", "0, * * * * *"})
+  void shouldStayPausedAcrossDeploymentsButRunOnRequest(long every, String cron) {
+    Recurrence rule = new Recurrence(every, cron, "");
+    publish("old", rule);
+    RecordingSink sink = work();
+    node.accepted(change(ChangeSchedule.Action.PAUSE));
+    publish("new", rule);
+    node.accepted(declare(scheduled("nightly", "newer", rule)));
+    advance(150_000);
+    assertThat(sink.bodies()).isEmpty();
+    assertThat(schedule().runs().skipped()).isZero();
+
+    node.accepted(change(ChangeSchedule.Action.RUN_NOW));
+    advance(1_000);
+    node.accepted(change(ChangeSchedule.Action.RESUME));
+    advance(30_000);
+
+    assertThat(sink.deliveries())
+        .map(it -> Objects.requireNonNull(it.message().traits().run()))
+        .map(run -> run.schedule() + " " + Math.round((run.plannedMillis() % HOUR) / 1_000.0))
+        .containsExactly("nightly 150", "nightly 180");
+  }
+
+  @Test
+  void shouldLeadToTheRunThatCausesSkipsAndNotOverlapIt() {
+    assertThat(node.rejected(change(ChangeSchedule.Action.RUN_NOW)))
+        .isEqualTo(new Rejection.UniqueKeyNotFound(QUEUE, "schedule"));
+    publish("report", EVERY_MINUTE);
+    advance(181_000);
+    assertThat(schedule().runs().skippedInRow()).isEqualTo(2);
+    assertThat(node.rejected(change(ChangeSchedule.Action.RUN_NOW)).toString())
+        .contains("previous run has not ended");
+
+    QueueMaintenance maintenance = node.engine().maintenance();
+    PeekedMessages.Links links =
+        node.accepted(maintenance.peek(new Peek(QUEUE, null, "acme", "nightly", "", 1, false)))
+            .messages()
+            .getFirst()
+            .links();
+    node.accepted(
+        maintenance.changeMessage(QUEUE, links.runPlace(), ChangeMessage.Action.DEAD_LETTER));
+    advance(60_000);
+    assertThat(links.keyTenant()).isEqualTo("acme");
+    assertThat(schedule().runs().skippedInRow()).isZero();
+
+    node.accepted(node.engine().admin().redrive(Redrive.ofFila(QUEUE + ".dlq", 0)));
+    RecordingSink sink = work();
+    advance(100);
+    assertThat(sink.deliveries()).hasSize(2).allMatch(it -> it.message().traits().run() != null);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"same, old", "changed, ''", "undeclared, ''", "run now, old"})
+  void shouldCancelARetryingRunUnlessNothingChanges(String action, String bodies) {
+    node.accepted(declare(scheduled("nightly", "old", EVERY_MINUTE)));
+    RecordingSink first = node.consume(QUEUE, 1, new RecordingSink().handingOver());
+    advance(60_100);
+    Delivery failed = first.deliveries().getFirst();
+    node.accepted(node.nack(QUEUE, failed.message().id(), failed.lease(), "broken"));
+    first.close();
+
+    switch (action) {
+      case "same" -> publish("old", EVERY_MINUTE);
+      case "changed" -> publish("new", EVERY_MINUTE);
+      case "undeclared" -> node.accepted(declare());
+      default -> node.accepted(change(ChangeSchedule.Action.RUN_NOW));
+    }
+    RecordingSink sink = work();
+    advance(30_000);
+
+    assertThat(String.join(",", sink.bodies())).isEqualTo(bodies);
+    assertThat(sink.deliveries())
+        .allMatch(it -> it.message().id().equals(failed.message().id()) == action.equals("same"));
+  }
+
+  @Test
+  void shouldEndOnlyTheSchedulesOfThePreviousDeclaration() {
+    publish("of a customer", EVERY_MINUTE);
+    PublishInput.Message kept = scheduled("kept", "kept", EVERY_MINUTE);
+    assertThat(node.accepted(declare(kept, scheduled("old", "old", EVERY_MINUTE))))
+        .isEqualTo(new DeclareSchedules.Declared(2, 0));
+    node.crashAndRestart();
+    override(Settings.NONE.with(Setting.PER_TENANT_BACKLOG, 1L));
+
+    assertThat(node.accepted(declare(kept, scheduled("renamed", "renamed", EVERY_MINUTE))))
+        .isEqualTo(new DeclareSchedules.Declared(1, 1));
+    RecordingSink sink = work();
+    advance(61_000);
+
+    assertThat(sink.bodies()).containsExactlyInAnyOrder("of a customer", "kept", "renamed");
+    assertThat(node.accepted(declare())).isEqualTo(new DeclareSchedules.Declared(0, 2));
+    assertThat(node.store().image().all(RecordKey.Type.DECLARED_SCHEDULES)).isEmpty();
+  }
+
+  @Test
+  void shouldRejectADeclarationAsAWhole() {
+    node.hooks.deciding("script", _ -> new EnqueueHookOutput("of-script", 1, List.of()));
+    override(Settings.NONE.with(Setting.ON_ENQUEUE, "script"));
+    node.accepted(declare(scheduled("nightly", "report", EVERY_MINUTE)));
+    node.accepted(send("job", new PublishOptions(UNSET, UNSET, "taken", 0)));
+    PublishInput.Message valid = scheduled("valid", "", EVERY_MINUTE);
+    var before = List.copyOf(node.store().image().all(RecordKey.Type.UNIQUE_KEY));
+
+    assertThat(node.rejected(declare(valid, valid)).toString()).contains("schedules[1].unique_key");
+    assertThat(
+            node.rejected(declare(valid, new PublishInput.Message(valid.content(), ""))).toString())
+        .contains("schedules[1].repeat");
+    assertThat(
+            node.rejected(declare(valid, scheduled("n", "", new Recurrence(0, "* *", ""))))
+                .toString())
+        .contains("schedules[1].repeat.cron");
+    assertThat(node.rejected(declare(valid, scheduled("taken", "", EVERY_MINUTE))))
+        .isInstanceOf(Rejection.UniqueKeyConflict.class);
+    assertThat(
+            node.rejected(
+                    declare(Collections.nCopies(1_001, valid).toArray(PublishInput.Message[]::new)))
+                .toString())
+        .contains("at most 1000");
+
+    assertThat(node.store().image().all(RecordKey.Type.UNIQUE_KEY)).isEqualTo(before);
+  }
+
+  @Test
+  void shouldAcceptOnlySmallDeclarationsWhileTheDiskIsNearlyFull() {
+    node.freeSpace.leave(0);
+    advance(5_000);
+
+    node.accepted(declare(scheduled("nightly", "small", EVERY_MINUTE)));
+    assertThat(node.rejected(declare(scheduled("nightly", "x".repeat(70_000), EVERY_MINUTE))))
+        .isInstanceOf(Rejection.ResourceExhausted.class);
+  }
+
+  private CompletionStage<Result<Done>> change(ChangeSchedule.Action action) {
+    return node.engine().maintenance().changeSchedule(new JobKey(QUEUE, "acme", "nightly"), action);
+  }
+
+  private CompletionStage<Result<DeclareSchedules.Declared>> declare(
+      PublishInput.Message... schedules) {
+    return node.engine()
+        .messaging()
+        .declareSchedules(new PublishInput(QUEUE, List.of(schedules), 1, null));
+  }
+
+  private static PublishInput.Message scheduled(String key, String body, Recurrence rule) {
+    return new PublishInput.Message(
+        MessageContent.of(Map.of(), TestNode.bytes(body)).withRequestedTenant("acme"),
+        "",
+        new PublishOptions(UNSET, UNSET, key, 0).with(0, rule));
   }
 
   private MessageId publish(String body, Recurrence rule) {

@@ -4,6 +4,7 @@ import dev.vez.domain.id.MessagePosition;
 import dev.vez.domain.id.QueueId;
 import dev.vez.domain.message.Bytes;
 import dev.vez.domain.message.FailureHistory;
+import dev.vez.domain.record.DeclaredSchedulesRecord;
 import dev.vez.domain.record.DelayedMessageRecord;
 import dev.vez.domain.record.FlowRecord;
 import dev.vez.domain.record.IdempotencyKeyCheckRecord;
@@ -178,6 +179,14 @@ public final class InMemoryStateStore implements StateStore {
   public synchronized Optional<UniqueKeyRecord> readUniqueKey(QueueId queue, String name) {
     enter(Operation.READ);
     return current.name(queue, name);
+  }
+
+  @Override
+  public synchronized Optional<DeclaredSchedulesRecord> readDeclaredSchedules(QueueId queue) {
+    enter(Operation.READ);
+    return current
+        .find(new RecordKey.OfDeclaredSchedules(queue))
+        .map(DeclaredSchedulesRecord.class::cast);
   }
 
   @Override

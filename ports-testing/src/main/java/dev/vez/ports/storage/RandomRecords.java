@@ -33,6 +33,7 @@ import dev.vez.domain.record.AuthenticationRecord;
 import dev.vez.domain.record.CatalogueRecord;
 import dev.vez.domain.record.ConfigRecord;
 import dev.vez.domain.record.ConsumerRecord;
+import dev.vez.domain.record.DeclaredSchedulesRecord;
 import dev.vez.domain.record.DelayedMessageRecord;
 import dev.vez.domain.record.DigestRecord;
 import dev.vez.domain.record.FailureHistoryRecord;
@@ -223,12 +224,16 @@ public final class RandomRecords {
               random.nextBoolean()
                   ? null
                   : new LaneRecord.Tokens(number(), random.nextInt(9), natural()),
+              natural(),
               natural());
       case 23 ->
           new LaneMessageRecord(
               queue(), oneOf(TENANTS), info(anyPlace()).inLane(oneOf(LANES), oneOf(PLACES)));
       case 24 -> new LaneTimerRecord(queue(), oneOf(TENANTS), random.nextInt(4), oneOf(LANES));
-      case 16 -> new IdempotencyKeyDeadlineRecord(queue(), number(), oneOf(PLACES));
+      case 16 ->
+          random.nextBoolean()
+              ? new DeclaredSchedulesRecord(queue(), List.of("n", "n" + oneOf(TENANTS)))
+              : new IdempotencyKeyDeadlineRecord(queue(), number(), oneOf(PLACES));
       case 12 -> new FailureHistoryRecord(queue(), oneOf(PLACES), history());
       case 13 ->
           new TenantSettingsRecord(
@@ -326,6 +331,7 @@ public final class RandomRecords {
             number(),
             random.nextInt(SharedLimitRecord.MICROS),
             natural(),
+            natural(),
             natural());
   }
 
@@ -405,6 +411,7 @@ public final class RandomRecords {
             : new MessageTraits(oneOf(TENANTS), natural(), natural())
                 .withBatch(
                     random.nextBoolean() ? null : new BatchRef(queue(), oneOf(TENANTS), id()))
+                .withRun(random.nextBoolean() ? null : new MessageTraits.Run("s", natural()))
                 .withCounts(random.nextBoolean() ? null : counts()));
   }
 
@@ -463,7 +470,7 @@ public final class RandomRecords {
               natural() - 1,
               natural(),
               natural(),
-              new KeyState.Schedule.Runs(anyPlace(), natural(), natural(), natural()),
+              new KeyState.Schedule.Runs(natural(), natural(), natural()),
               random.nextBoolean(),
               natural());
     };

@@ -260,6 +260,7 @@ public final class RecordImage {
       case OfIdempotencyKey(var owner, var _) -> owner.equals(queue);
       case OfKeyCheck(var owner, var _, var _) -> owner.equals(queue);
       case OfKeyDeadline(var owner) -> owner.equals(queue);
+      case RecordKey.OfDeclaredSchedules(var owner) -> owner.equals(queue);
       case OfTenantSettings(var owner, var _) -> owner.equals(queue);
       case OfGroup(),
           OfCatalogue(_),

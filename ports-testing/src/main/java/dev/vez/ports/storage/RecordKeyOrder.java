@@ -63,6 +63,8 @@ public final class RecordKeyOrder implements Comparator<RecordKey> {
       case OfIdempotencyKey key -> compareIdempotencyKeys(key, (OfIdempotencyKey) right);
       case OfKeyCheck expiry -> compareKeyChecks(expiry, (OfKeyCheck) right);
       case OfKeyDeadline(var queue) -> queue.compareTo(((OfKeyDeadline) right).queue());
+      case RecordKey.OfDeclaredSchedules(var queue) ->
+          queue.compareTo(((RecordKey.OfDeclaredSchedules) right).queue());
       case OfTenantSettings settings -> compareTenantSettings(settings, (OfTenantSettings) right);
       case OfCatalogue(var name) -> compareText(name, ((OfCatalogue) right).name());
       case OfSharedLimit(var sharedLimit) ->

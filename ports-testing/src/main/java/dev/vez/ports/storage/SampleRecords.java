@@ -35,6 +35,7 @@ import dev.vez.domain.record.AuthenticationRecord;
 import dev.vez.domain.record.CatalogueRecord;
 import dev.vez.domain.record.ConfigRecord;
 import dev.vez.domain.record.ConsumerRecord;
+import dev.vez.domain.record.DeclaredSchedulesRecord;
 import dev.vez.domain.record.DelayedMessageRecord;
 import dev.vez.domain.record.DigestRecord;
 import dev.vez.domain.record.DirectoryRecord;
@@ -131,6 +132,7 @@ public final class SampleRecords {
             Place.of(137, RowKind.FOLLOW_UP),
             new MessagePosition(138, 139),
             new KeyState.Batch(new BatchCounts(201, 202, 203, 204, true), true, true, 205)),
+        new DeclaredSchedulesRecord(queue, List.of("nightly", "hourly")),
         new LaneRecord(
             queue,
             "tenant-10",
@@ -141,7 +143,8 @@ public final class SampleRecords {
             new LaneRecord.Front(new MessagePosition(405, 406), new MessagePosition(407, 408)),
             409,
             new LaneRecord.Tokens(410, 411, 412),
-            413),
+            413,
+            400),
         new LaneMessageRecord(
             queue,
             "tenant-10",
@@ -205,6 +208,9 @@ public final class SampleRecords {
     records.add(new QueueRecord(queue, Settings.NONE, QueueId.NONE, "key-1", List.of()));
     records.add(new IdempotencyKeyDeadlineRecord(queue, 98, new MessagePosition(99, 100)));
     records.addAll(ofCancellation(queue));
+    var run = MessageTraits.NONE.withRun(new MessageTraits.Run("nightly", 311));
+    var position = new MessagePosition(312, 313);
+    records.add(new MessageRecord(queue, "tenant-11", position, info(position).with(run, 314)));
     records.addAll(
         List.of(
             named(queue, "invoice-2", new KeyState.Progress(Bytes.wrap(new byte[] {0, -1}))),
@@ -217,7 +223,7 @@ public final class SampleRecords {
                     302,
                     303,
                     304,
-                    new KeyState.Schedule.Runs(new MessagePosition(305, 306), 307, 308, 309),
+                    new KeyState.Schedule.Runs(307, 308, 309),
                     true,
                     310))));
     return records;
@@ -510,7 +516,7 @@ public final class SampleRecords {
             true,
             "llm",
             false,
-            new FlowLimits(List.of("llm", "llm:tokens"), 9, true, 125, 126, -127, 128, 129, 0),
+            new FlowLimits(List.of("llm", "llm:tokens"), 9, true, 125, 126, -127, 128, 129, 0, 124),
             0,
             0,
             0,
@@ -612,7 +618,10 @@ public final class SampleRecords {
             new SweepTask.Purge("tenant-4", 69),
             new SweepTask.Redrive(new QueueId(71, 72), 73, "tenant-5", "error", 74),
             new SweepTask.Redrive(QueueId.NONE, 0, null, null, 0),
-            new SweepTask.Rekey())
+            new SweepTask.Rekey(),
+            new SweepTask.Retry("tenant-6", "lane-2", "timeout"),
+            new SweepTask.Purge("tenant-7", 75, false, "lane-3", "refused"),
+            new SweepTask.Redrive(QueueId.NONE, 0, "tenant-8", null, 0, false, "lane-4"))
         .map(SampleRecords::sweep)
         .toList();
   }

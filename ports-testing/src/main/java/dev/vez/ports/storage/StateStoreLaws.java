@@ -95,6 +95,8 @@ public abstract class StateStoreLaws {
         assertThat(store.readIdempotencyKey(queue, "i" + key))
             .isEqualTo(model.idempotencyKey(queue, "i" + key));
         assertThat(store.readUniqueKey(queue, "n" + key)).isEqualTo(model.name(queue, "n" + key));
+        assertThat(store.readDeclaredSchedules(queue))
+            .isEqualTo(model.find(new RecordKey.OfDeclaredSchedules(queue)));
         for (var lane : RandomRecords.LANES) {
           assertThat(store.readLane(queue, key, lane)).isEqualTo(model.lane(queue, key, lane));
           for (var from :

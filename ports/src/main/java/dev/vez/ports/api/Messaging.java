@@ -1,6 +1,7 @@
 package dev.vez.ports.api;
 
 import dev.vez.domain.command.CancelMessages;
+import dev.vez.domain.command.DeclareSchedules;
 import dev.vez.domain.queue.stats.JobStatus;
 import dev.vez.ports.delivery.BatchKey;
 import dev.vez.ports.delivery.DeliverySink;
@@ -34,6 +35,9 @@ public interface Messaging {
    * @return one result for each name, in order
    */
   CompletionStage<Result<List<CancelMessages.Result>>> cancel(CancelRequest request);
+
+  /** Replaces the declared schedules of a queue with these messages, completely or not at all. */
+  CompletionStage<Result<DeclareSchedules.Declared>> declareSchedules(PublishInput input);
 
   /**
    * Returns the status of the newest message with a unique key, once the message has ended or the

@@ -5,6 +5,7 @@ import dev.vez.domain.message.FailedAttempt;
 import dev.vez.domain.message.MessageMetadata;
 import dev.vez.domain.message.MessageState;
 import dev.vez.domain.record.KeyState;
+import dev.vez.ports.delivery.BatchKey;
 import dev.vez.ports.delivery.ConsumerIdentity;
 import dev.vez.ports.delivery.MessageContent;
 import java.util.List;
@@ -39,6 +40,7 @@ public record PeekedMessages(List<PeekedMessage> messages, String nextPageToken)
    * @param failure its last failed attempt, or null. Has a stack trace only if the request has a
    *     unique key or a place
    * @param details its progress, its batch or its schedule
+   * @param idleMillis for a waiting follow-up: time since its batch last made progress; otherwise 0
    */
   public record PeekedMessage(
       MessageState state,
@@ -51,7 +53,9 @@ public record PeekedMessages(List<PeekedMessage> messages, String nextPageToken)
       @Nullable Holder holder,
       String place,
       @Nullable FailedAttempt failure,
-      KeyState details) {
+      KeyState details,
+      long idleMillis,
+      Links links) {
 
     PeekedMessage withoutContent() {
       return new PeekedMessage(
@@ -65,9 +69,21 @@ public record PeekedMessages(List<PeekedMessage> messages, String nextPageToken)
           holder,
           place,
           /* failure= */ null,
-          details instanceof KeyState.Progress ? KeyState.NONE : details);
+          details instanceof KeyState.Progress ? KeyState.NONE : details,
+          idleMillis,
+          links);
     }
   }
+
+  /**
+   * Leads from a message to related ones.
+   *
+   * @param keyTenant the tenant with which the message was published, which is the scope of its
+   *     keys
+   * @param batch the batch of which it is a member, or null
+   * @param runPlace for a schedule: the place of its unfinished run; otherwise empty
+   */
+  public record Links(String keyTenant, @Nullable BatchKey batch, String runPlace) {}
 
   /**
    * The consumer that holds a lease.

@@ -1,11 +1,16 @@
 package dev.vez.ports.api;
 
+import dev.vez.domain.command.ChangeBatch;
 import dev.vez.domain.command.ChangeMessage;
+import dev.vez.domain.command.ChangeSchedule;
 import dev.vez.domain.id.MessageId;
 import dev.vez.domain.queue.stats.LanePage;
+import dev.vez.domain.record.SweepTask;
 import dev.vez.ports.result.Done;
 import dev.vez.ports.result.Result;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Repairs a live queue while producers and consumers continue. The threading rules of {@link
@@ -41,13 +46,34 @@ public interface QueueMaintenance {
   CompletionStage<Result<Done>> stopJob(String queue, MessageId message, boolean isDropped);
 
   /**
-   * Retries, redrives or deletes one message that is not running. Rejected with {@link
-   * dev.vez.ports.result.Rejection.MessageNotFound} if it has left its place.
+   * Retries, redrives, dead-letters or deletes one message that is not running. Rejected with
+   * {@link dev.vez.ports.result.Rejection.MessageNotFound} if it has left its place.
    *
    * @param place from {@link #peek}
    */
   CompletionStage<Result<Done>> changeMessage(
       String queue, String place, ChangeMessage.Action action);
+
+  /**
+   * Ends the retry delays of failed messages, and completes with their number. Continues like a
+   * {@link #purge}.
+   */
+  CompletionStage<Result<Long>> retry(String queue, SweepTask.Retry filter);
+
+  /**
+   * Closes, releases, cancels or deletes a batch.
+   *
+   * @param followUp the ID that its follow-up must have; null for any
+   */
+  CompletionStage<Result<Done>> changeBatch(
+      JobKey key, @Nullable MessageId followUp, ChangeBatch.Action action);
+
+  /** Runs a schedule now, pauses it or resumes it. */
+  CompletionStage<Result<Done>> changeSchedule(JobKey key, ChangeSchedule.Action action);
+
+  /** Finds unfinished members of a batch, in the queues whose names pass the filter. */
+  CompletionStage<Result<UnfinishedMembers>> batchMembers(
+      JobKey key, Predicate<String> queueFilter);
 
   /**
    * Returns up to 100 lanes of a tenant, ordered by name.
@@ -59,8 +85,9 @@ public interface QueueMaintenance {
       String queue, String tenant, String onlyLane, String from);
 
   /**
-   * Replaces the pause of a lane, which need not exist yet.
+   * Replaces the pause of a tenant or lane, which need not exist yet.
    *
+   * @param lane empty for the tenant as a whole
    * @param millis duration of the pause, at most 7 days; 0 to resume
    */
   CompletionStage<Result<Done>> pauseLane(String queue, String tenant, String lane, long millis);

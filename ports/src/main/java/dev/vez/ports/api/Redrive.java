@@ -15,6 +15,7 @@ import org.jspecify.annotations.Nullable;
  * @param isDryRun whether to only return the number of messages that would be moved
  * @param destination the queue that receives all messages; empty to return each to its source
  * @param requiresSuffix whether only a {@code NAME.dlq} counts as a dead-letter queue, as in Fila
+ * @param lane only move messages of this lane of {@code tenant}; empty for all. Not for a dry run
  */
 public record Redrive(
     String deadLetterQueue,
@@ -24,7 +25,8 @@ public record Redrive(
     long ratePerSecond,
     boolean isDryRun,
     String destination,
-    boolean requiresSuffix) {
+    boolean requiresSuffix,
+    String lane) {
 
   /** Creates a request to return the messages of any dead-letter queue to their sources. */
   public Redrive(
@@ -34,11 +36,11 @@ public record Redrive(
       @Nullable String error,
       long ratePerSecond,
       boolean isDryRun) {
-    this(deadLetterQueue, count, tenant, error, ratePerSecond, isDryRun, "", false);
+    this(deadLetterQueue, count, tenant, error, ratePerSecond, isDryRun, "", false, "");
   }
 
   /** Returns the request that Fila's {@code Redrive} makes. */
   public static Redrive ofFila(String deadLetterQueue, long count) {
-    return new Redrive(deadLetterQueue, count, null, null, 0, false, "", true);
+    return new Redrive(deadLetterQueue, count, null, null, 0, false, "", true, "");
   }
 }

@@ -61,12 +61,19 @@ public sealed interface Rejection {
   /**
    * Another operation on all messages of the queue is in progress.
    *
-   * @param operation "purge" or "redrive"
+   * @param operation "purge", "retry" or "redrive"
    */
   record AlreadyRunning(String operation, String queue) implements Rejection {}
 
   /** The message has moved or was removed since it was listed. */
   record MessageNotFound(String queue, String messageId) implements Rejection {}
+
+  /**
+   * No batch or schedule has the unique key.
+   *
+   * @param kind "batch" or "schedule"
+   */
+  record UniqueKeyNotFound(String queue, String kind) implements Rejection {}
 
   /** The message has no current lease. */
   record LeaseNotFound(String queue, String messageId) implements Rejection {}

@@ -45,6 +45,7 @@ public enum AuditedAnswer {
           Rejection.ParentQueueNotFound _,
           Rejection.AlreadyRunning _,
           Rejection.MessageNotFound _,
+          Rejection.UniqueKeyNotFound _,
           Rejection.ResourceExhausted _,
           Rejection.TenantBacklogFull _,
           Rejection.BatchClosed _,

@@ -1,6 +1,7 @@
 package dev.vez.simulation.mutant;
 
 import dev.vez.domain.command.CancelMessages;
+import dev.vez.domain.command.DeclareSchedules;
 import dev.vez.domain.queue.stats.JobStatus;
 import dev.vez.ports.api.CancelRequest;
 import dev.vez.ports.api.Lookup;
@@ -35,6 +36,11 @@ class ForwardingMessaging implements Messaging {
   @Override
   public CompletionStage<Result<List<CancelMessages.Result>>> cancel(CancelRequest request) {
     return messaging.cancel(request);
+  }
+
+  @Override
+  public CompletionStage<Result<DeclareSchedules.Declared>> declareSchedules(PublishInput input) {
+    return messaging.declareSchedules(input);
   }
 
   @Override

@@ -4,6 +4,7 @@ import dev.vez.domain.id.MessagePosition;
 import dev.vez.domain.id.QueueId;
 import dev.vez.domain.message.Bytes;
 import dev.vez.domain.message.FailureHistory;
+import dev.vez.domain.record.DeclaredSchedulesRecord;
 import dev.vez.domain.record.DelayedMessageRecord;
 import dev.vez.domain.record.FlowRecord;
 import dev.vez.domain.record.IdempotencyKeyCheckRecord;
@@ -186,6 +187,12 @@ final class FaultyStore implements StateStore {
   public Optional<UniqueKeyRecord> readUniqueKey(QueueId queue, String name) {
     mayFailToRead();
     return store.readUniqueKey(queue, name);
+  }
+
+  @Override
+  public Optional<DeclaredSchedulesRecord> readDeclaredSchedules(QueueId queue) {
+    mayFailToRead();
+    return store.readDeclaredSchedules(queue);
   }
 
   @Override

@@ -16,6 +16,7 @@ import dev.vez.domain.record.AuthenticationRecord;
 import dev.vez.domain.record.CatalogueRecord;
 import dev.vez.domain.record.ConfigRecord;
 import dev.vez.domain.record.ConsumerRecord;
+import dev.vez.domain.record.DeclaredSchedulesRecord;
 import dev.vez.domain.record.DelayedMessageRecord;
 import dev.vez.domain.record.DigestRecord;
 import dev.vez.domain.record.DirectoryRecord;
@@ -335,6 +336,7 @@ final class Recount {
           IdempotencyKeyRecord _,
           IdempotencyKeyCheckRecord _,
           IdempotencyKeyDeadlineRecord _,
+          DeclaredSchedulesRecord _,
           SettingsRecord _,
           ConfigRecord _,
           ApiKeyRecord _,

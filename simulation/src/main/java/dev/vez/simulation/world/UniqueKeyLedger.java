@@ -133,7 +133,7 @@ final class UniqueKeyLedger {
 
   private static @Nullable Plan planOf(@Nullable UniqueKeyRecord name) {
     return name != null && name.state() instanceof KeyState.Schedule it
-        ? new Plan(name.message(), it.rule(), it.dueMicros(), it.runs().last())
+        ? new Plan(name.message(), it.rule(), it.dueMicros(), MessagePosition.NONE)
         : null;
   }
 

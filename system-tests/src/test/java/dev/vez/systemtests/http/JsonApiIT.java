@@ -37,7 +37,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 @Timeout(120)
 final class JsonApiIT {
 
-  private static final String STOP_JOB = "vez.v1.VezService/StopJob";
+  private static final String STOP_JOB = "vez.v1.VezAdmin/StopJob";
   private static final String CANCEL_ALL = "vez.v1.VezService/CancelAll";
   private static final String KEY = "a-bootstrap-key-of-more-than-32-characters";
 

@@ -34,14 +34,18 @@ import dev.vez.protos.fila.v1.RevokeApiKeyRequest;
 import dev.vez.protos.fila.v1.SetAclRequest;
 import dev.vez.protos.fila.v1.SetConfigRequest;
 import dev.vez.protos.vez.v1.AddGroupPatternsRequest;
+import dev.vez.protos.vez.v1.BatchAction;
 import dev.vez.protos.vez.v1.BatchRef;
 import dev.vez.protos.vez.v1.CancelAllRequest;
 import dev.vez.protos.vez.v1.CancelRequest;
+import dev.vez.protos.vez.v1.ChangeBatchRequest;
+import dev.vez.protos.vez.v1.ChangeScheduleRequest;
 import dev.vez.protos.vez.v1.CloseBatchRequest;
 import dev.vez.protos.vez.v1.ClusterAdminGrpc;
 import dev.vez.protos.vez.v1.CreateCheckpointRequest;
 import dev.vez.protos.vez.v1.CreateGroupRequest;
 import dev.vez.protos.vez.v1.DeclareRequest;
+import dev.vez.protos.vez.v1.DeclareSchedulesRequest;
 import dev.vez.protos.vez.v1.DeleteGroupRequest;
 import dev.vez.protos.vez.v1.DescribeQueuesRequest;
 import dev.vez.protos.vez.v1.DescribeSettingsRequest;
@@ -54,6 +58,7 @@ import dev.vez.protos.vez.v1.GetOverviewRequest;
 import dev.vez.protos.vez.v1.GetRekeyProgressRequest;
 import dev.vez.protos.vez.v1.GetStatusRequest;
 import dev.vez.protos.vez.v1.GetVersionRequest;
+import dev.vez.protos.vez.v1.ListBatchMembersRequest;
 import dev.vez.protos.vez.v1.ListGroupsRequest;
 import dev.vez.protos.vez.v1.ListLanesRequest;
 import dev.vez.protos.vez.v1.ListSettingsRequest;
@@ -73,6 +78,8 @@ import dev.vez.protos.vez.v1.PurgeMessagesRequest;
 import dev.vez.protos.vez.v1.ReadCheckpointRequest;
 import dev.vez.protos.vez.v1.ReceiveRequest;
 import dev.vez.protos.vez.v1.RemoveNodeRequest;
+import dev.vez.protos.vez.v1.RetryMessagesRequest;
+import dev.vez.protos.vez.v1.ScheduleAction;
 import dev.vez.protos.vez.v1.SetPermissionsRequest;
 import dev.vez.protos.vez.v1.SettleRequest;
 import dev.vez.protos.vez.v1.SettleResponse;
@@ -360,7 +367,7 @@ final class MethodPermissionsIT {
             Needs.ADMIN_OF_QUEUE,
             CancelAllRequest.newBuilder().setQueue("orders.vez").setTenant("nobody").build()),
         row(
-            VezServiceGrpc.getStopJobMethod(),
+            VezAdminGrpc.getStopJobMethod(),
             Needs.ADMIN_OF_QUEUE,
             StopJobRequest.newBuilder().setQueue("orders.vez").setMessageId(UNKNOWN_ID).build(),
             Status.Code.NOT_FOUND),
@@ -375,7 +382,7 @@ final class MethodPermissionsIT {
             SettleRequest.newBuilder().setQueue("orders.vez").build()),
         row(
             VezAdminGrpc.getRedriveMethod(),
-            Needs.GLOBAL_ADMIN,
+            Needs.ADMIN_OF_QUEUE,
             dev.vez.protos.vez.v1.RedriveRequest.newBuilder()
                 .setDeadLetterQueue("orders.fila.dlq")
                 .build()),
@@ -394,8 +401,47 @@ final class MethodPermissionsIT {
             Status.Code.NOT_FOUND),
         row(
             VezAdminGrpc.getRedriveMessageMethod(),
-            Needs.GLOBAL_ADMIN,
+            Needs.ADMIN_OF_QUEUE,
+            gone.toBuilder().setQueue("orders.fila.dlq").build(),
+            Status.Code.NOT_FOUND),
+        row(
+            VezAdminGrpc.getDeadLetterMessageMethod(),
+            Needs.ADMIN_OF_QUEUE,
             gone,
+            Status.Code.NOT_FOUND),
+        row(
+            VezAdminGrpc.getRetryMessagesMethod(),
+            Needs.ADMIN_OF_QUEUE,
+            RetryMessagesRequest.newBuilder().setQueue("orders.vez").build()),
+        row(
+            VezAdminGrpc.getDeclareSchedulesMethod(),
+            Needs.ADMIN_OF_QUEUE,
+            DeclareSchedulesRequest.newBuilder().setQueue("orders.vez").build()),
+        row(
+            VezAdminGrpc.getListBatchMembersMethod(),
+            Needs.VIEW,
+            ListBatchMembersRequest.newBuilder()
+                .setQueue("orders.vez")
+                .setUniqueKey("none")
+                .build(),
+            Status.Code.NOT_FOUND),
+        row(
+            VezAdminGrpc.getChangeBatchMethod(),
+            Needs.ADMIN_OF_QUEUE,
+            ChangeBatchRequest.newBuilder()
+                .setQueue("orders.vez")
+                .setUniqueKey("none")
+                .setAction(BatchAction.BATCH_ACTION_CLOSE)
+                .build(),
+            Status.Code.NOT_FOUND),
+        row(
+            VezAdminGrpc.getChangeScheduleMethod(),
+            Needs.ADMIN_OF_QUEUE,
+            ChangeScheduleRequest.newBuilder()
+                .setQueue("orders.vez")
+                .setUniqueKey("none")
+                .setAction(ScheduleAction.SCHEDULE_ACTION_PAUSE)
+                .build(),
             Status.Code.NOT_FOUND),
         row(
             VezAdminGrpc.getDeleteMessageMethod(),

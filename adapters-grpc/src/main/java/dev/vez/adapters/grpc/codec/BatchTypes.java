@@ -1,5 +1,6 @@
 package dev.vez.adapters.grpc.codec;
 
+import dev.vez.domain.message.MessageTraits;
 import dev.vez.ports.delivery.BatchKey;
 import dev.vez.protos.vez.v1.BatchCounts;
 import dev.vez.protos.vez.v1.BatchRef;
@@ -31,12 +32,19 @@ public final class BatchTypes {
         .build();
   }
 
-  /** Returns a builder with the job's batch if it is a member, and counts if it is a follow-up. */
+  /**
+   * Returns a builder with the job's batch if it is a member, counts if it is a follow-up, and its
+   * schedule if it is a run.
+   */
   public static Delivery.Builder delivery(dev.vez.ports.delivery.Delivery delivery) {
     Delivery.Builder encoded = Delivery.newBuilder();
     BatchKey batch = delivery.batch();
     if (batch != null) {
       encoded.setBatch(ref(batch));
+    }
+    MessageTraits.Run run = delivery.message().traits().run();
+    if (run != null) {
+      encoded.setRun(LookupCodec.run(run));
     }
     var counts = delivery.message().traits().counts();
     return counts == null ? encoded : encoded.setCounts(counts(counts));

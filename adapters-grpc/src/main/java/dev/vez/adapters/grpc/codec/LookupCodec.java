@@ -2,6 +2,7 @@ package dev.vez.adapters.grpc.codec;
 
 import dev.vez.domain.message.BatchCounts;
 import dev.vez.domain.message.MessageMetadata;
+import dev.vez.domain.message.MessageTraits;
 import dev.vez.domain.message.Recurrence;
 import dev.vez.domain.queue.stats.JobStatus;
 import dev.vez.domain.record.KeyState;
@@ -10,6 +11,7 @@ import dev.vez.protos.vez.v1.JobState;
 import dev.vez.protos.vez.v1.LookupRequest;
 import dev.vez.protos.vez.v1.LookupResponse;
 import dev.vez.protos.vez.v1.Repeat;
+import dev.vez.protos.vez.v1.ScheduledRun;
 import java.util.concurrent.CompletionStage;
 
 /** Converts lookups between protobuf and the types of the API port. */
@@ -55,10 +57,18 @@ public final class LookupCodec {
               .setRepeat(repeat(schedule.rule()))
               .setNextRunMs(schedule.plannedMillis())
               .setLastRunMs(schedule.runs().lastMillis())
-              .setSkippedRuns(schedule.runs().skipped());
+              .setSkippedRuns(schedule.runs().skipped())
+              .setPaused(schedule.isPaused());
       case KeyState.None _, KeyState.Outcome _ -> {}
     }
     return response.build();
+  }
+
+  static ScheduledRun run(MessageTraits.Run run) {
+    return ScheduledRun.newBuilder()
+        .setSchedule(run.schedule())
+        .setPlannedMs(run.plannedMillis())
+        .build();
   }
 
   static Repeat repeat(Recurrence rule) {

@@ -3,13 +3,18 @@ package dev.vez.adapters.grpc.codec;
 import dev.vez.domain.message.DelayedKind;
 import dev.vez.domain.message.ErrorPattern;
 import dev.vez.domain.message.FailedAttempt;
+import dev.vez.domain.message.MessageTraits;
+import dev.vez.domain.message.RowKind;
+import dev.vez.domain.queue.stats.MessageView;
 import dev.vez.domain.record.KeyState;
 import dev.vez.ports.api.Peek;
 import dev.vez.ports.api.PeekedMessages;
 import dev.vez.ports.api.PeekedMessages.PeekedMessage;
 import dev.vez.ports.api.RekeyProgress;
 import dev.vez.ports.api.ScriptPreview;
+import dev.vez.ports.api.UnfinishedMembers;
 import dev.vez.ports.hooks.EnqueueHookOutput;
+import dev.vez.protos.vez.v1.ListBatchMembersResponse;
 import dev.vez.protos.vez.v1.MessageMetadata;
 import dev.vez.protos.vez.v1.MessageState;
 import dev.vez.protos.vez.v1.MessageTimestamps;
@@ -88,19 +93,12 @@ public final class MaintenanceTypes {
                         MessageTimestamps.newBuilder()
                             .setPublishedAt(WireTypes.timestamp(message.publishedAtMillis()))))
             .setPayloadBytes(peeked.payloadBytes());
-    switch (peeked.state()) {
-      case PENDING -> encoded.setState(MessageState.MESSAGE_STATE_PENDING);
-      case LEASED -> encoded.setState(MessageState.MESSAGE_STATE_RUNNING);
-      case DELAYED ->
-          encoded.setState(
-              message.attempts() == 0
-                  ? MessageState.MESSAGE_STATE_SCHEDULED
-                  : MessageState.MESSAGE_STATE_RETRYING);
-    }
+    encoded.setState(stateOf(peeked.state(), message.attempts()));
     if (peeked.state() != dev.vez.domain.message.MessageState.PENDING) {
       encoded.setRemainingMs(peeked.remainingMillis());
     }
     addDetails(peeked.details(), encoded);
+    addLinks(peeked, encoded.setIdleMs(peeked.idleMillis()));
     encoded.setUniqueKey(message.traits().uniqueKey()).setPlace(peeked.place());
     FailedAttempt failure = peeked.failure();
     if (failure != null) {
@@ -120,6 +118,30 @@ public final class MaintenanceTypes {
     return encoded.build();
   }
 
+  private static MessageState stateOf(dev.vez.domain.message.MessageState state, int attempts) {
+    return switch (state) {
+      case PENDING -> MessageState.MESSAGE_STATE_PENDING;
+      case LEASED -> MessageState.MESSAGE_STATE_RUNNING;
+      case DELAYED ->
+          attempts == 0
+              ? MessageState.MESSAGE_STATE_SCHEDULED
+              : MessageState.MESSAGE_STATE_RETRYING;
+    };
+  }
+
+  private static void addLinks(
+      PeekedMessage peeked, dev.vez.protos.vez.v1.PeekedMessage.Builder encoded) {
+    PeekedMessages.Links links = peeked.links();
+    encoded.setKeyTenant(links.keyTenant()).setRunPlace(links.runPlace());
+    if (links.batch() != null) {
+      encoded.setBatch(BatchTypes.ref(links.batch()));
+    }
+    MessageTraits.Run run = peeked.message().traits().run();
+    if (run != null) {
+      encoded.setRun(LookupCodec.run(run));
+    }
+  }
+
   private static void addDetails(
       KeyState details, dev.vez.protos.vez.v1.PeekedMessage.Builder encoded) {
     switch (details) {
@@ -136,9 +158,33 @@ public final class MaintenanceTypes {
               .setRepeat(LookupCodec.repeat(schedule.rule()))
               .setNextRunMs(schedule.plannedMillis())
               .setLastRunMs(schedule.runs().lastMillis())
-              .setSkippedRuns(schedule.runs().skipped());
+              .setSkippedRuns(schedule.runs().skipped())
+              .setSkippedInRow(schedule.runs().skippedInRow())
+              .setPaused(schedule.isPaused());
       case KeyState.None _, KeyState.Outcome _ -> {}
     }
+  }
+
+  public static ListBatchMembersResponse members(UnfinishedMembers found) {
+    ListBatchMembersResponse.Builder response =
+        ListBatchMembersResponse.newBuilder()
+            .setUnfinished(found.total())
+            .setTruncated(found.isTruncated());
+    for (UnfinishedMembers.Member member : found.members()) {
+      MessageView view = member.view();
+      response
+          .addMembersBuilder()
+          .setQueue(member.queue())
+          .setMessageId(view.message().id().toString())
+          .setState(
+              view.kind() == RowKind.FOLLOW_UP
+                  ? MessageState.MESSAGE_STATE_WAITING_FOR_BATCH
+                  : stateOf(view.state(), view.message().attempts()))
+          .setTenant(view.tenant())
+          .setAttempts(view.message().attempts())
+          .setPlace(member.place());
+    }
+    return response.build();
   }
 
   public static dev.vez.protos.vez.v1.RekeyProgress progress(RekeyProgress progress) {

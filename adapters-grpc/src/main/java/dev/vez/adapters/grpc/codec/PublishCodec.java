@@ -1,6 +1,7 @@
 package dev.vez.adapters.grpc.codec;
 
 import com.google.protobuf.CodedInputStream;
+import com.google.protobuf.CodedOutputStream;
 import com.google.protobuf.WireFormat;
 import dev.vez.adapters.grpc.codec.ParsedRequest.Understood;
 import dev.vez.domain.message.Bytes;
@@ -14,6 +15,7 @@ import dev.vez.ports.delivery.MessageContent;
 import dev.vez.ports.delivery.PublishOptions;
 import dev.vez.ports.result.Rejection;
 import dev.vez.ports.result.Result;
+import dev.vez.protos.vez.v1.DeclareSchedulesRequest;
 import dev.vez.protos.vez.v1.Failure;
 import dev.vez.protos.vez.v1.NewMessage;
 import dev.vez.protos.vez.v1.PublishRequest;
@@ -59,6 +61,30 @@ public final class PublishCodec {
             new RetryKey(
                 retry.getKey(), WireTypes.count(retry.getWindowMs()), retry.getPositionsList()))
         : input;
+  }
+
+  /**
+   * Converts a declaration. Equal schedules get equal bytes, in whichever order a client has
+   * encoded their headers.
+   */
+  public static PublishInput declaration(DeclareSchedulesRequest request, long origin) {
+    List<PublishInput.Message> messages = new ArrayList<>();
+    for (NewMessage message : request.getSchedulesList()) {
+      byte[] encoded = new byte[message.getSerializedSize()];
+      CodedOutputStream out = CodedOutputStream.newInstance(encoded);
+      out.useDeterministicSerialization();
+      try {
+        message.writeTo(out);
+      } catch (IOException impossible) {
+        throw new UncheckedIOException(impossible); // The array has the exact size.
+      }
+      messages.add(
+          new PublishInput.Message(
+              MessageContent.ofRequest(Bytes.wrap(encoded)),
+              message.getIdempotencyKey(),
+              options(message)));
+    }
+    return new PublishInput(request.getQueue(), messages, origin, /* stream= */ null);
   }
 
   static PublishOptions options(NewMessage message) {

@@ -73,6 +73,13 @@ record RejectionDetails(
               "another %s of \"%s\" is still running",
               operation,
               queue);
+      case Rejection.UniqueKeyNotFound(var queue, var kind) ->
+          of(
+              Code.NOT_FOUND,
+              ErrorReason.MESSAGE_NOT_FOUND,
+              "queue \"%s\" has no %s with this key; it may have ended, or belong to another tenant",
+              queue,
+              kind);
       case Rejection.MessageNotFound(var queue, var messageId) ->
           of(
               Code.NOT_FOUND,

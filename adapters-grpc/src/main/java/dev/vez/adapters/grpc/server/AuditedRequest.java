@@ -63,11 +63,14 @@ record AuditedRequest(String target, List<String> detail) {
       case Settings settings -> describe(SettingsCodec.settings(settings));
       case Message part ->
           part.getAllFields().entrySet().stream().flatMap(AuditedRequest::describe);
+      case List<?> schedules when name.equals("schedules") ->
+          Stream.of("schedules: " + schedules.size());
       case List<?> several ->
           several.stream().flatMap(each -> describe(Map.entry(field.getKey(), each)));
       case String script when name.endsWith("_script") -> Stream.of(name + ": " + hash(script));
       case String _ when name.equals("tenant") -> Stream.of("one tenant");
       case String _ when name.equals("lane") -> Stream.of("one lane");
+      case String _ when name.equals("error") -> Stream.of("one error");
       case String id when name.equals("message_id") ->
           MessageId.parse(id).map(valid -> name + ": " + valid).stream();
       case String place when name.equals("place") ->

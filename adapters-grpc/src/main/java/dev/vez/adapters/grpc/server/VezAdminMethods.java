@@ -20,7 +20,6 @@ import dev.vez.adapters.grpc.codec.MergedLists;
 import dev.vez.adapters.grpc.codec.MonitoringResponses;
 import dev.vez.adapters.grpc.codec.SettingsCodec;
 import dev.vez.adapters.grpc.codec.WireTypes;
-import dev.vez.domain.command.ChangeMessage;
 import dev.vez.domain.config.SettingsChange;
 import dev.vez.domain.config.Target;
 import dev.vez.ports.api.Checkpoints;
@@ -29,7 +28,6 @@ import dev.vez.ports.api.Redrive;
 import dev.vez.ports.api.SettingsAdmin;
 import dev.vez.ports.api.UseCases;
 import dev.vez.ports.peers.ProgramVersion;
-import dev.vez.ports.result.Done;
 import dev.vez.ports.result.Rejection;
 import dev.vez.ports.result.Result;
 import dev.vez.protos.vez.v1.Checkpoint;
@@ -47,8 +45,6 @@ import dev.vez.protos.vez.v1.GetConfigResponse;
 import dev.vez.protos.vez.v1.GetRekeyProgressRequest;
 import dev.vez.protos.vez.v1.ListLanesRequest;
 import dev.vez.protos.vez.v1.ListSettingsRequest;
-import dev.vez.protos.vez.v1.MessageRequest;
-import dev.vez.protos.vez.v1.MessageResponse;
 import dev.vez.protos.vez.v1.OverrideRequest;
 import dev.vez.protos.vez.v1.PauseRequest;
 import dev.vez.protos.vez.v1.PauseResponse;
@@ -89,7 +85,8 @@ final class VezAdminMethods {
 
   ServerServiceDefinition bind(CallRelay relay, OpenCallRegistry calls) {
     return GroupAdminMethods.addTo(
-            new MethodBindings(new VezAdminGrpc.VezAdminImplBase() {}, useCases, relay, calls))
+            RepairMethods.addTo(
+                new MethodBindings(new VezAdminGrpc.VezAdminImplBase() {}, useCases, relay, calls)))
         .list(
             VezAdminGrpc.getListQueuesMethod(),
             merging(MergedLists::queues),
@@ -111,21 +108,6 @@ final class VezAdminMethods {
             VezAdminGrpc.getGetHealthMethod(),
             (_, by) -> by.useCases().monitoring(by.caller()).health(),
             MonitoringResponses::health)
-        .unary(
-            VezAdminGrpc.getRetryMessageMethod(),
-            byQueue(MessageRequest::getQueue),
-            changing(ChangeMessage.Action.RETRY),
-            _ -> MessageResponse.getDefaultInstance())
-        .unary(
-            VezAdminGrpc.getRedriveMessageMethod(),
-            byQueue(MessageRequest::getQueue),
-            changing(ChangeMessage.Action.REDRIVE),
-            _ -> MessageResponse.getDefaultInstance())
-        .unary(
-            VezAdminGrpc.getDeleteMessageMethod(),
-            byQueue(MessageRequest::getQueue),
-            changing(ChangeMessage.Action.DELETE),
-            _ -> MessageResponse.getDefaultInstance())
         .unary(
             VezAdminGrpc.getDeleteQueueMethod(),
             byQueue(DeleteQueueRequest::getQueue),
@@ -201,7 +183,8 @@ final class VezAdminMethods {
                             request.hasTenant() ? request.getTenant() : null,
                             WireTypes.count(request.getOlderThanMs()),
                             request.getLane(),
-                            request.getReset())),
+                            request.getReset(),
+                            request.hasError() ? request.getError() : null)),
             purged -> PurgeMessagesResponse.newBuilder().setPurged(purged).build())
         .unary(
             VezAdminGrpc.getListLanesMethod(),
@@ -316,11 +299,6 @@ final class VezAdminMethods {
         .build();
   }
 
-  private MethodBindings.UseCase<MessageRequest, Done> changing(ChangeMessage.Action action) {
-    return (request, by) ->
-        by.maintenance().changeMessage(request.getQueue(), request.getPlace(), action);
-  }
-
   private CompletionStage<Result<SettingsAdmin.View>> change(
       Result<SettingsChange> change, boolean isDryRun, CallScope by) {
     return Result.flatten(change.map(valid -> by.settings().change(valid, isDryRun)));
@@ -351,7 +329,8 @@ final class VezAdminMethods {
         Integer.toUnsignedLong(request.getRatePerSecond()),
         request.getDryRun(),
         request.getDestination(),
-        /* requiresSuffix= */ false);
+        /* requiresSuffix= */ false,
+        request.getLane());
   }
 
   private Result<Checkpoints.Checkpoint> olderCommandLine() {

@@ -17,13 +17,11 @@ import dev.vez.adapters.grpc.codec.SettleCodec;
 import dev.vez.adapters.grpc.codec.WireTypes;
 import dev.vez.domain.command.CancelMessages;
 import dev.vez.domain.id.GroupId;
-import dev.vez.domain.id.MessageId;
 import dev.vez.ports.api.CallRouter;
 import dev.vez.ports.api.Caller;
 import dev.vez.ports.api.CancelRequest;
 import dev.vez.ports.api.UseCases;
 import dev.vez.ports.delivery.SettleInput;
-import dev.vez.ports.result.Done;
 import dev.vez.ports.result.Rejection;
 import dev.vez.ports.result.Result;
 import dev.vez.ports.runtime.Clock;
@@ -118,7 +116,7 @@ final class VezServiceMethods {
             .unary(
                 VezServiceGrpc.getStopJobMethod(),
                 byQueue(StopJobRequest::getQueue),
-                this::stopJob,
+                RepairMethods::stopJob,
                 _ -> StopJobResponse.getDefaultInstance())
             .stream(
                 VezServiceGrpc.getReceiveMethod(),
@@ -169,17 +167,6 @@ final class VezServiceMethods {
           });
     }
     return response.build();
-  }
-
-  private CompletionStage<Result<Done>> stopJob(StopJobRequest request, CallScope by) {
-    return MessageId.parse(request.getMessageId())
-        .map(id -> by.maintenance().stopJob(request.getQueue(), id, request.getDrop()))
-        .orElseGet(
-            () ->
-                CompletableFuture.completedFuture(
-                    Result.rejected(
-                        new Rejection.InvalidArgument(
-                            "message_id", "must be a UUID with hyphens"))));
   }
 
   private CompletionStage<Result<PublishResponse>> publishMessages(

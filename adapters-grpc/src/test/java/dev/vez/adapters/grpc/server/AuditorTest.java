@@ -2,6 +2,7 @@ package dev.vez.adapters.grpc.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.protobuf.ByteString;
 import dev.vez.adapters.grpc.Deliveries;
 import dev.vez.adapters.grpc.FakeCaller;
 import dev.vez.adapters.grpc.FakeConfigAdmin;
@@ -12,7 +13,9 @@ import dev.vez.ports.telemetry.AuditEntry;
 import dev.vez.protos.fila.v1.DeleteQueueRequest;
 import dev.vez.protos.fila.v1.DeleteQueueResponse;
 import dev.vez.protos.fila.v1.FilaAdminGrpc;
+import dev.vez.protos.vez.v1.DeclareSchedulesRequest;
 import dev.vez.protos.vez.v1.OverrideRequest;
+import dev.vez.protos.vez.v1.RetryMessagesRequest;
 import dev.vez.protos.vez.v1.StopJobRequest;
 import io.grpc.Attributes;
 import io.grpc.Grpc;
@@ -67,6 +70,17 @@ class AuditorTest {
         .containsExactly("message_id: " + id, "drop: true");
     assertThat(AuditedRequest.of(stop.setMessageId("a secret").build()).detail())
         .containsExactly("drop: true");
+  }
+
+  @Test
+  void shouldDescribeRepairsWithoutContentsAndErrors() {
+    DeclareSchedulesRequest.Builder declaration = DeclareSchedulesRequest.newBuilder();
+    declaration.addSchedulesBuilder().setPayload(ByteString.copyFromUtf8("a secret"));
+    RetryMessagesRequest retry =
+        RetryMessagesRequest.newBuilder().setTenant("acme").setError("a secret").build();
+
+    assertThat(AuditedRequest.of(declaration.build()).detail()).containsExactly("schedules: 1");
+    assertThat(AuditedRequest.of(retry).detail()).containsExactly("one tenant", "one error");
   }
 
   @Test

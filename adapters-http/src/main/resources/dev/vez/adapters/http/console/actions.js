@@ -205,7 +205,7 @@ export function stop(queue, peeked) {
     fields: [{ name: 'drop', type: 'checkbox', label: 'Drop the message instead of retrying it' }],
     command: ({ drop }) => `vez stop ${argument(queue)} ${id}${drop ? ' --drop' : ''}`,
     run: async ({ drop }) => {
-      await call('vez.v1.VezService/StopJob', { queue, messageId: id, drop: Boolean(drop) });
+      await call('vez.v1.VezAdmin/StopJob', { queue, messageId: id, drop: Boolean(drop) });
       return 'Stop requested.';
     },
   });

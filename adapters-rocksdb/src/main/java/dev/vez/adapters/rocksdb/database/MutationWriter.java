@@ -23,7 +23,11 @@ public final class MutationWriter {
 
   /** Record types with one record per queue. Their key is the queue ID. */
   private static final List<RecordKey.Type> ONE_PER_QUEUE =
-      List.of(RecordKey.Type.QUEUE, RecordKey.Type.DIGEST, RecordKey.Type.KEY_DEADLINE);
+      List.of(
+          RecordKey.Type.QUEUE,
+          RecordKey.Type.DIGEST,
+          RecordKey.Type.KEY_DEADLINE,
+          RecordKey.Type.DECLARED_SCHEDULES);
 
   /** Record types with many records per queue. Their keys begin with the queue ID. */
   private static final List<RecordKey.Type> MANY_PER_QUEUE =

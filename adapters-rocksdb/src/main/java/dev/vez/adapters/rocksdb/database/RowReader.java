@@ -10,6 +10,7 @@ import dev.vez.domain.id.MessagePosition;
 import dev.vez.domain.id.QueueId;
 import dev.vez.domain.message.Bytes;
 import dev.vez.domain.message.FailureHistory;
+import dev.vez.domain.record.DeclaredSchedulesRecord;
 import dev.vez.domain.record.DelayedMessageRecord;
 import dev.vez.domain.record.FailureHistoryRecord;
 import dev.vez.domain.record.FlowRecord;
@@ -162,6 +163,13 @@ public final class RowReader implements AutoCloseable {
         UniqueKeyRecord.class,
         RecordKey.Type.UNIQUE_KEY,
         KeyCodec.ofText(RecordKey.Type.UNIQUE_KEY, queue, uniqueKey));
+  }
+
+  /** The declared schedules of a queue; empty if it has none. */
+  public Optional<DeclaredSchedulesRecord> declaredSchedules(QueueId queue)
+      throws RocksDBException, DamagedRowException {
+    var key = new RecordKey.OfDeclaredSchedules(queue);
+    return find(DeclaredSchedulesRecord.class, key.type(), KeyCodec.of(key));
   }
 
   /** The record of a lane; empty if it does not exist. */

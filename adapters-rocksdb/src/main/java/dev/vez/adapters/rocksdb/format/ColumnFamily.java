@@ -82,6 +82,7 @@ public enum ColumnFamily {
           QUEUE,
           CONSUMER,
           KEY_DEADLINE,
+          DECLARED_SCHEDULES,
           TENANT_SETTINGS,
           DIGEST,
           CATALOGUE,

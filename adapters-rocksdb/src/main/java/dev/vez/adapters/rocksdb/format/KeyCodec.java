@@ -86,6 +86,7 @@ public final class KeyCodec {
           OfFailure(_, _),
           OfUnkeyed(_, _),
           OfKeyDeadline(_),
+          RecordKey.OfDeclaredSchedules(_),
           OfMember(_) ->
           NUMBERS_BYTES_MAX;
     };
@@ -155,6 +156,7 @@ public final class KeyCodec {
         OrderedText.put(used, target);
       }
       case OfKeyDeadline(var queue) -> put(queue, target);
+      case RecordKey.OfDeclaredSchedules(var queue) -> put(queue, target);
       case OfTenantSettings(var queue, var tenant) -> putFlow(queue, tenant, target);
       case OfCatalogue(var name) -> OrderedText.put(name, target);
       case OfSettings(var of) -> {
@@ -202,6 +204,7 @@ public final class KeyCodec {
       case IDEMPOTENCY_KEY -> new OfIdempotencyKey(queueId(source), OrderedText.get(source));
       case KEY_CHECK -> new OfKeyCheck(queueId(source), source.getLong(), OrderedText.get(source));
       case KEY_DEADLINE -> new OfKeyDeadline(queueId(source));
+      case DECLARED_SCHEDULES -> new RecordKey.OfDeclaredSchedules(queueId(source));
       case TENANT_SETTINGS -> new OfTenantSettings(queueId(source), OrderedText.get(source));
       case CATALOGUE -> new OfCatalogue(OrderedText.get(source));
       case SETTINGS -> new OfSettings(new Target(OrderedText.get(source), OrderedText.get(source)));

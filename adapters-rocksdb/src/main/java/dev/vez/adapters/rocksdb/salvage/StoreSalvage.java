@@ -126,6 +126,7 @@ public final class StoreSalvage {
     private long waiting;
     private long leased;
     private long pausedUntilMicros;
+    private long requestedUntilMicros;
     private LaneRecord.@Nullable Tokens tokens;
   }
 
@@ -175,6 +176,9 @@ public final class StoreSalvage {
         }
       }
       reader.scan(RecordKey.Type.CONSUMER, this::copyRecord);
+      if (!reader.scan(RecordKey.Type.DECLARED_SCHEDULES, this::copyRecord)) {
+        losses.accept("Lost the record of which schedules are declared: declare them again");
+      }
       boolean isComplete = !hasMissingFiles;
       for (RecordKey.Type type : MESSAGES) {
         isComplete &= reader.scan(type, record -> copyMessage(reader, record));
@@ -393,7 +397,8 @@ public final class StoreSalvage {
               limits.tokensMicros(),
               limits.remainder(),
               limits.refilledAtMicros(),
-              /* keptUntilMicros= */ 0);
+              /* keptUntilMicros= */ 0,
+              limits.requestedUntilMicros());
     }
   }
 
@@ -403,6 +408,7 @@ public final class StoreSalvage {
     if (queues.containsKey(old.queue())) {
       Lane lane = flow(old.queue(), old.tenant()).lane(old.lane());
       lane.pausedUntilMicros = old.pausedUntilMicros();
+      lane.requestedUntilMicros = old.requestedUntilMicros();
       lane.tokens = old.tokens();
     }
   }
@@ -501,7 +507,8 @@ public final class StoreSalvage {
               null,
               lane.pausedUntilMicros,
               lane.tokens,
-              /* timerMicros= */ 1));
+              /* timerMicros= */ 1,
+              lane.requestedUntilMicros));
       write(new LaneTimerRecord(queue, tenant, 1, each.getKey()));
       counts = counts.plus(1, lane.waiting).withTimersFrom(1);
     }
@@ -552,6 +559,7 @@ public final class StoreSalvage {
       case RecordKey.OfIdempotencyKey(var queue, _) -> queue;
       case RecordKey.OfKeyCheck(var queue, _, _) -> queue;
       case RecordKey.OfKeyDeadline(var queue) -> queue;
+      case RecordKey.OfDeclaredSchedules(var queue) -> queue;
       case RecordKey.OfTenantSettings(var queue, _) -> queue;
       case RecordKey.OfGroup _,
           RecordKey.OfCatalogue _,

@@ -146,6 +146,7 @@ class KeyCodecTest {
     keys.add(new OfIdempotencyKey(queue, "c"));
     keys.add(new OfKeyCheck(queue, 1, "c"));
     keys.add(new OfKeyDeadline(queue));
+    keys.add(new RecordKey.OfDeclaredSchedules(queue));
     keys.add(new OfTenantSettings(queue, "c"));
     if (ordinal == 0) {
       keys.add(new OfKeyCheck(new QueueId(9, 9), index, "c"));

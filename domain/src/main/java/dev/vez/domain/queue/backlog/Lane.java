@@ -28,6 +28,7 @@ final class Lane {
 
   private long leased;
   private long pausedUntilMicros;
+  private long requestedUntilMicros;
   private LaneRecord.@Nullable Tokens tokens;
   private LaneRecord.@Nullable Front front;
 
@@ -45,6 +46,7 @@ final class Lane {
     waiting = new LaneMessages(flow, before);
     leased = before.leased();
     pausedUntilMicros = before.pausedUntilMicros();
+    requestedUntilMicros = before.requestedUntilMicros();
     tokens = before.tokens();
     front = before.front();
   }
@@ -123,11 +125,30 @@ final class Lane {
 
   /** Delivers nothing until this log time. Never shortens a pause. */
   void pauseUntil(long micros) {
+    requestedUntilMicros = Math.max(requestedUntilMicros, micros);
+    pauseForRetry(micros);
+  }
+
+  /** Like {@link #pauseUntil}, but {@link #endRetryPause} reverts it. */
+  void pauseForRetry(long micros) {
     pausedUntilMicros = Math.max(pausedUntilMicros, micros);
   }
 
   void endPause() {
     pausedUntilMicros = 0;
+    requestedUntilMicros = 0;
+  }
+
+  boolean hasPause() {
+    return pausedUntilMicros > group.logTimeMicros();
+  }
+
+  boolean hasRetryPause() {
+    return pausedUntilMicros > Math.max(requestedUntilMicros, group.logTimeMicros());
+  }
+
+  void endRetryPause() {
+    pausedUntilMicros = requestedUntilMicros;
   }
 
   private boolean hasSlot() {
@@ -254,7 +275,8 @@ final class Lane {
             front,
             pausedUntilMicros > group.logTimeMicros() ? pausedUntilMicros : 0,
             tokens,
-            timerMicros);
+            timerMicros,
+            requestedUntilMicros > group.logTimeMicros() ? requestedUntilMicros : 0);
     if (!after.equals(before)) {
       group.changes.replace(
           queue.sum, isStored ? group.changes.hashOf(before) : Digest.ZERO, after);

@@ -147,6 +147,49 @@ public final class Lanes {
     }
   }
 
+  /** Pauses the lane or flow of a failed message until its next attempt, to keep the order. */
+  public void pauseForRetry(Lease lease, long untilMicros) {
+    if (lease.message.lane().isActive()) {
+      change(lease.flow, lease.message.lane().name()).pauseForRetry(untilMicros);
+    } else {
+      lease.flow.limits.pauseForRetry(untilMicros);
+    }
+  }
+
+  /** Whether {@link #pauseForRetry} holds back a lane, or the flow if there is no lane. */
+  public boolean hasRetryPause(Flow flow, LaneRef lane) {
+    return lane.isActive()
+        ? Objects.requireNonNull(lanes.get(new LaneOf(flow, lane.name()))).hasRetryPause()
+        : flow.limits.hasRetryPause();
+  }
+
+  /** Reverts {@link #pauseForRetry}. Other pauses remain. */
+  public void endRetryPause(Flow flow, LaneRef lane) {
+    if (lane.isActive()) {
+      change(flow, lane.name()).endRetryPause();
+    } else {
+      flow.limits.endRetryPause();
+    }
+  }
+
+  /**
+   * Whether a lane, or the flow if there is no lane, has a pause that {@link #endPause} would end.
+   */
+  public boolean isPaused(Flow flow, LaneRef lane) {
+    return lane.isActive()
+        ? Objects.requireNonNull(lanes.get(new LaneOf(flow, lane.name()))).hasPause()
+        : flow.limits.hasPause();
+  }
+
+  /** Ends any pause of a lane, or of the flow if the name is empty. */
+  public void endPause(Flow flow, String lane) {
+    if (lane.isEmpty()) {
+      flow.limits.endPause();
+    } else {
+      change(flow, lane).endPause();
+    }
+  }
+
   public PauseLane.Outcome pause(PauseLane command) {
     MessageQueue queue = group.queue(command.queue());
     if (queue == null) {
@@ -156,9 +199,19 @@ public final class Lanes {
         && !group.fairLimits.allowsTenant(queue, command.tenant(), command.tenantBytesMax())) {
       return new PauseLane.TooManyTenants();
     }
-    Lane lane = change(queue.flowFor(command.tenant()), command.lane());
-    lane.endPause();
-    lane.pauseUntil(group.logTimeMicros() + command.millis() * 1_000);
+    Flow known = queue.flow(command.tenant());
+    if (known != null) {
+      endPause(known, command.lane());
+    }
+    if (command.millis() > 0) {
+      Flow flow = queue.flowFor(command.tenant());
+      long untilMicros = group.logTimeMicros() + command.millis() * 1_000;
+      if (command.lane().isEmpty()) {
+        flow.limits.pauseUntil(untilMicros);
+      } else {
+        change(flow, command.lane()).pauseUntil(untilMicros);
+      }
+    }
     return new PauseLane.Changed();
   }
 

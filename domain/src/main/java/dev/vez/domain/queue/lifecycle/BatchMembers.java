@@ -48,7 +48,19 @@ public final class BatchMembers {
   /** Whether the members of a batch are dropped at their turn. False for null. */
   public boolean isCancelled(@Nullable BatchRef ref) {
     KeyState.Batch batch = ref == null ? null : find(ref);
-    return batch != null && batch.isCancelled();
+    return batch == null ? ref != null && hasTombstone(ref) : batch.isCancelled();
+  }
+
+  private boolean hasTombstone(BatchRef ref) {
+    MessageQueue queue = group.queue(ref.queue());
+    return queue != null && uniqueKeys.find(queue, tombstoneKeyOf(ref)) != null;
+  }
+
+  /**
+   * Returns the key under which a deleted batch stays cancelled. No producer can choose such a key.
+   */
+  static String tombstoneKeyOf(BatchRef ref) {
+    return "!" + ref.id().toString();
   }
 
   /** Whether a row is the follow-up of a cancelled batch. */

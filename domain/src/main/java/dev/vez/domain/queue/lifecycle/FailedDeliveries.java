@@ -264,7 +264,7 @@ public final class FailedDeliveries {
   private void holdBack(Lease lease, long dueMicros) {
     long now = group.logTimeMicros();
     if (dueMicros > now && !lease.message.traits().hasExpired(now)) {
-      waiting.lanes.pauseLaneOrFlow(lease, dueMicros);
+      waiting.lanes.pauseForRetry(lease, dueMicros);
     }
   }
 

@@ -118,7 +118,8 @@ public final class FollowUps {
         + " members are unfinished";
   }
 
-  private void release(WaitingMessage row, KeyState.Batch batch) {
+  /** Makes a follow-up pending, whose row was already removed. */
+  void release(WaitingMessage row, KeyState.Batch batch) {
     MessageQueue queue = row.flow().queue;
     waiting.makePending(row, withCounts(row, batch));
     uniqueKeys.setState(queue, row.message().traits().uniqueKey(), KeyState.NONE);

@@ -2,6 +2,8 @@ package dev.vez.domain.queue.lifecycle;
 
 import dev.vez.domain.command.ChangeMessage;
 import dev.vez.domain.id.QueueId;
+import dev.vez.domain.message.FailedAttempt;
+import dev.vez.domain.message.FailureHistory;
 import dev.vez.domain.message.MessageMetadata;
 import dev.vez.domain.message.Place;
 import dev.vez.domain.queue.state.Flow;
@@ -16,11 +18,23 @@ public final class MessageChanges {
   private final GroupState group;
   private final WaitingMessages waiting;
   private final DeadLetters deadLetters;
+  private final KeyClaims claims;
+  private final Publications publications;
+  private final BatchChanges batches;
 
-  public MessageChanges(GroupState group, WaitingMessages waiting, DeadLetters deadLetters) {
+  public MessageChanges(
+      GroupState group,
+      WaitingMessages waiting,
+      DeadLetters deadLetters,
+      KeyClaims claims,
+      Publications publications,
+      BatchChanges batches) {
     this.group = group;
     this.waiting = waiting;
     this.deadLetters = deadLetters;
+    this.claims = claims;
+    this.publications = publications;
+    this.batches = batches;
   }
 
   public ChangeMessage.Outcome apply(ChangeMessage command) {
@@ -35,22 +49,65 @@ public final class MessageChanges {
     return switch (command.action()) {
       case RETRY -> retry(found);
       case REDRIVE -> redrive(found);
-      case DELETE -> {
-        waiting.end(found, Ending.CANCELLED);
-        yield new ChangeMessage.Changed();
-      }
+      case DEAD_LETTER -> deadLetter(found);
+      case DELETE -> delete(found);
     };
   }
 
   private ChangeMessage.Outcome retry(WaitingMessage found) {
-    if (!(found.place() instanceof Place.Delayed) || !found.place().kind().becomesPending()) {
+    if (found.place() instanceof Place.Delayed && found.place().kind().becomesPending()) {
+      waiting.endDelay(found);
+    } else if (Place.isPending(found.place())
+        && found.message().attempts() > 0
+        && waiting.lanes.isPaused(found.flow(), found.message().lane())) {
+      waiting.lanes.endPause(found.flow(), Place.laneOf(found.place()));
+    } else {
       return new ChangeMessage.NotApplicable();
     }
-    MessageMetadata message = found.message();
-    // The wait of a scheduled message counts from its due time, which is now.
-    long dueMillis = Math.min(message.publishedAtMillis(), group.wallMillis());
+    return new ChangeMessage.Changed();
+  }
+
+  private ChangeMessage.Outcome delete(WaitingMessage found) {
+    switch (found.place().kind()) {
+      case FOLLOW_UP -> batches.delete(found);
+      case SCHEDULE ->
+          publications.cancel(found.flow().queue, found.message().traits().uniqueKey());
+      case MESSAGE, DEAD_LETTER, RESULT -> waiting.end(found, Ending.CANCELLED);
+    }
+    return new ChangeMessage.Changed();
+  }
+
+  private ChangeMessage.Outcome deadLetter(WaitingMessage found) {
+    MessageQueue queue = found.flow().queue;
+    MessageQueue target = queue.deadLetterQueue();
+    if (target == null || !found.place().kind().becomesPending()) {
+      return new ChangeMessage.NotApplicable();
+    }
+    if (claims.endingOf(found) == Ending.CANCELLED) {
+      return delete(found); // A redrive must not bring it back.
+    }
+    MessageMetadata stored = found.message();
+    FailureHistory history =
+        group.reader.readFailures(queue.id, stored.published()).orElse(FailureHistory.NONE);
+    // The store lacks the last attempt if that has failed in this entry.
+    int storedAttempts = history.attempts().isEmpty() ? 0 : history.attempts().getLast().number();
+    if (!deadLetters.hasRoom() || storedAttempts != stored.attempts()) {
+      return new ChangeMessage.EntryFull();
+    }
     waiting.remove(found);
-    waiting.makePending(found, message.with(message.traits(), dueMillis));
+    waiting.endRetryPause(found);
+    MessageMetadata message = stored;
+    if (storedAttempts == 0) {
+      history =
+          history.with(
+              new FailedAttempt(
+                  1,
+                  FailedAttempt.Kind.NACKED,
+                  group.wallMillis(),
+                  "dead-lettered by an administrator"));
+      message = stored.withOneMoreAttempt(group.changes.hashOf(history));
+    }
+    deadLetters.add(found.flow(), target, stored, message, history);
     return new ChangeMessage.Changed();
   }
 
@@ -59,7 +116,7 @@ public final class MessageChanges {
     MessageQueue source =
         deadLetters.destinationOf(
             MessageView.of(found.flow().tenant, found.place(), found.position(), found.message()),
-            new SweepTask.Redrive(owner, 1, null, null, 0, /* isForAll= */ false));
+            new SweepTask.Redrive(owner, 1, null, null, 0, /* isForAll= */ false, ""));
     if (source == null || source == found.flow().queue || !Place.isPending(found.place())) {
       return new ChangeMessage.NotApplicable();
     }

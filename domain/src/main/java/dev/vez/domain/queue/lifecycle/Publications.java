@@ -2,6 +2,7 @@ package dev.vez.domain.queue.lifecycle;
 
 import dev.vez.domain.command.CancelMessages;
 import dev.vez.domain.command.CommandOutcome;
+import dev.vez.domain.message.BatchCounts;
 import dev.vez.domain.message.BatchRef;
 import dev.vez.domain.message.MessageMetadata;
 import dev.vez.domain.message.MessageTraits;
@@ -68,6 +69,14 @@ public final class Publications {
             followUp.onConflict());
     long timeoutMicros = group.logTimeMicros() + followUp.timeoutMillis() * 1_000;
     put(flow, message, options, new Place.Delayed(timeoutMicros, RowKind.FOLLOW_UP));
+    uniqueKeys.setState(
+        flow.queue,
+        followUp.uniqueKey(),
+        new KeyState.Batch(
+            BatchCounts.ZERO,
+            /* isClosed= */ false,
+            /* isCancelled= */ false,
+            group.logTimeMicros()));
   }
 
   private void put(
@@ -102,7 +111,8 @@ public final class Publications {
                 /* counts= */ null,
                 options.keepMillis(),
                 /* source= */ "",
-                /* released= */ null),
+                /* released= */ null,
+                message.traits().run()),
             message.publishedAtMillis() + (dueMicros - now) / 1_000);
 
     Place place = heldAt;
@@ -172,7 +182,7 @@ public final class Publications {
     return new CancelMessages.PerKey(results);
   }
 
-  private CancelMessages.Result cancel(MessageQueue queue, String uniqueKey) {
+  CancelMessages.Result cancel(MessageQueue queue, String uniqueKey) {
     UniqueKeys.Holder holder = uniqueKeys.find(queue, uniqueKey);
     if (holder == null || holder.record().place().kind().hasEnded()) {
       return CancelMessages.Result.NOT_FOUND;
@@ -185,9 +195,26 @@ public final class Publications {
       cancelBatch(BatchMembers.batchOf(found));
       return CancelMessages.Result.CANCELLED;
     }
+    if (found.place().kind() == RowKind.SCHEDULE) {
+      cancelRetryingRun(queue, uniqueKey);
+    }
     boolean isExpired = found.message().traits().hasExpired(group.logTimeMicros());
     waiting.end(found, isExpired ? Ending.EXPIRED : Ending.CANCELLED);
     return isExpired ? CancelMessages.Result.NOT_FOUND : CancelMessages.Result.CANCELLED;
+  }
+
+  /** Cancels the run of a schedule if it waits for another attempt, after a failure or a snooze. */
+  void cancelRetryingRun(MessageQueue queue, String scheduleKey) {
+    UniqueKeys.Holder holder = uniqueKeys.find(queue, KeyState.Schedule.runKeyOf(scheduleKey));
+    if (holder == null || queue.leaseOf(holder.record()) != null) {
+      return;
+    }
+    WaitingMessage run = waiting.find(queue, holder);
+    boolean isDelayedAgain =
+        run.place() instanceof Place.Delayed && !run.position().equals(run.message().published());
+    if (run.message().attempts() > 0 || isDelayedAgain) {
+      waiting.end(run, Ending.CANCELLED);
+    }
   }
 
   /**

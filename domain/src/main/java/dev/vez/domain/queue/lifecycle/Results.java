@@ -63,6 +63,20 @@ public final class Results {
     if (record.state() instanceof KeyState.Outcome) {
       return true;
     }
+    long untilMicros = group.logTimeMicros() + message.traits().keepMillis() * 1_000;
+    put(queue.flowFor(record.tenant()), record.uniqueKey(), message, outcome, report, untilMicros);
+    return true;
+  }
+
+  /** Stores the outcome of a message under a unique key, until a log time. */
+  void put(
+      Flow flow,
+      String uniqueKey,
+      MessageMetadata message,
+      KeyState.Outcome outcome,
+      Bytes report,
+      long untilMicros) {
+    MessageQueue queue = flow.queue;
     // A payload at the old position would keep the message's idempotency key valid.
     MessagePosition position = group.entry.nextPosition();
     MessageMetadata row =
@@ -76,18 +90,14 @@ public final class Results {
                 XxHash64.of(report),
                 /* failuresHash= */ 0)
             .with(
-                new MessageTraits(record.uniqueKey(), 0, 0).withCounts(message.traits().counts()),
+                new MessageTraits(uniqueKey, 0, 0).withCounts(message.traits().counts()),
                 message.publishedAtMillis());
-    Flow flow = queue.flowFor(record.tenant());
-    Place place =
-        new Place.Delayed(
-            group.logTimeMicros() + message.traits().keepMillis() * 1_000, RowKind.RESULT);
+    Place place = new Place.Delayed(untilMicros, RowKind.RESULT);
     group.changes.putPayload(
         queue.sum, new PayloadRecord(queue.id, position, report), row.payloadHash());
     WaitingMessages.writeDelayed(group, new WaitingMessage(flow, place, position, row));
     uniqueKeys.put(flow, place, position, row);
-    uniqueKeys.setState(queue, record.uniqueKey(), outcome);
-    return true;
+    uniqueKeys.setState(queue, uniqueKey, outcome);
   }
 
   /** Returns null if the message keeps nothing, or a newer message has its unique key. */

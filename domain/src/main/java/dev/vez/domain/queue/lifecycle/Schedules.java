@@ -1,5 +1,8 @@
 package dev.vez.domain.queue.lifecycle;
 
+import dev.vez.domain.command.CancelMessages;
+import dev.vez.domain.command.ChangeMessage;
+import dev.vez.domain.command.ChangeSchedule;
 import dev.vez.domain.command.CommandOutcome;
 import dev.vez.domain.command.RunSchedules;
 import dev.vez.domain.effect.ScheduleDue;
@@ -67,9 +70,18 @@ public final class Schedules {
             /* requestedMicros= */ 0);
     Schedule earlier = scheduleOf(flow.queue, publication.uniqueKey());
     if (earlier != null) {
-      schedule = schedule.with(runsOf(earlier));
+      schedule =
+          schedule
+              .with(earlier.runs())
+              .withPaused(earlier.isPaused())
+              .requestedAt(earlier.requestedMicros());
       if (hasSameRule(earlier, publication.rule())) {
         schedule = schedule.dueAt(earlier.dueMicros(), earlier.plannedMillis());
+      } else if (publication.rule().isInterval() && earlier.runs().lastMillis() > 0) {
+        schedule = afterLastRun(schedule);
+      }
+      if (!isUnchanged(flow.queue, publication, message.payloadHash())) {
+        publications.cancelRetryingRun(flow.queue, publication.uniqueKey());
       }
     }
     publications.replace(flow.queue, publication.uniqueKey());
@@ -77,13 +89,74 @@ public final class Schedules {
     put(flow, message.published(), message.with(traits, message.publishedAtMillis()), schedule);
   }
 
-  /** A replacement inherits the run history, so its first run cannot overlap the previous run. */
-  private static Schedule.Runs runsOf(Schedule earlier) {
-    return earlier.runs();
-  }
-
   private static boolean hasSameRule(Schedule earlier, Recurrence rule) {
     return earlier.rule().equals(rule);
+  }
+
+  /** Counts a new interval from the last run. If that time has passed, the schedule is due now. */
+  private Schedule afterLastRun(Schedule schedule) {
+    long every = schedule.rule().everyMillis();
+    long millis = Math.clamp(schedule.runs().lastMillis() + every - group.wallMillis(), 0L, every);
+    return schedule.dueAt(group.logTimeMicros() + millis * 1_000, group.wallMillis() + millis);
+  }
+
+  /** Whether a queue already has this schedule, with the same rule and content. */
+  public boolean isUnchanged(
+      MessageQueue queue, Publication.Schedule publication, long payloadHash) {
+    WaitingMessage row = find(queue, publication.uniqueKey());
+    Schedule schedule = scheduleOf(queue, publication.uniqueKey());
+    return row != null
+        && schedule != null
+        && row.message().payloadHash() == payloadHash
+        && schedule.rule().equals(publication.rule())
+        && schedule.ttlMillis() == publication.ttlMillis();
+  }
+
+  /** Cancels the schedule with a key. Returns false if there is none. */
+  public boolean cancel(MessageQueue queue, String uniqueKey) {
+    return find(queue, uniqueKey) != null
+        && publications.cancel(queue, uniqueKey) == CancelMessages.Result.CANCELLED;
+  }
+
+  /** Runs a schedule now, pauses it or resumes it. */
+  public ChangeMessage.Outcome change(ChangeSchedule command) {
+    String key = command.uniqueKey();
+    MessageQueue queue = group.queue(command.queue());
+    WaitingMessage row = queue == null ? null : find(queue, key);
+    Schedule schedule = queue == null ? null : scheduleOf(queue, key);
+    if (row == null || schedule == null) {
+      return new ChangeMessage.NotFound();
+    }
+    if (command.action() == ChangeSchedule.Action.RUN_NOW) {
+      return runNow(row, key, schedule);
+    }
+    uniqueKeys.setState(
+        row.flow().queue,
+        key,
+        schedule.withPaused(command.action() == ChangeSchedule.Action.PAUSE));
+    return new ChangeMessage.Changed();
+  }
+
+  private ChangeMessage.Outcome runNow(WaitingMessage row, String key, Schedule schedule) {
+    publications.cancelRetryingRun(row.flow().queue, key);
+    if (isRunning(row.flow().queue, key)) {
+      return new ChangeMessage.NotApplicable();
+    }
+    if (schedule.requestedMicros() == 0) {
+      waiting.remove(row);
+      put(
+          row.flow(),
+          group.entry.nextPosition(),
+          row.message(),
+          schedule.requestedAt(group.logTimeMicros()));
+    }
+    return new ChangeMessage.Changed();
+  }
+
+  /** Returns the row of a schedule; null if there is none, or its tenant is being cancelled. */
+  private @Nullable WaitingMessage find(MessageQueue queue, String uniqueKey) {
+    WaitingMessage row = waiting.find(queue, uniqueKey, RowKind.SCHEDULE);
+    return row == null || row.isCancelledWithTenant() ? null : row;
   }
 
   /** Asks the leader to start a run. The row is due, and was already removed. */
@@ -115,7 +188,8 @@ public final class Schedules {
       }
       WaitingMessage row =
           waiting.find(queue, Objects.requireNonNull(uniqueKeys.find(queue, answer.uniqueKey())));
-      NewMessage run = answer.run();
+      boolean isExtra = schedule.requestedMicros() != 0;
+      NewMessage run = schedule.isPaused() && !isExtra ? null : answer.run();
       if (!hasSameId(row, answer)
           || !hasSameTime(schedule, answer)
           || row.isCancelledWithTenant()
@@ -127,15 +201,18 @@ public final class Schedules {
       // A new script may have chosen another tenant. The schedule follows its runs.
       Flow flow = run == null ? row.flow() : queue.flowFor(run.tenant());
       Schedule.Runs runs = schedule.runs();
-      if (run != null && isRunning(queue, runs)) {
+      if (run != null && isRunning(queue, answer.uniqueKey())) {
         runs = runs.afterSkip();
         skipped++;
       } else if (run != null) {
-        MessagePosition position = start(flow, row.message(), run);
-        runs = new Schedule.Runs(position, schedule.plannedMillis(), runs.skipped(), 0);
+        start(flow, row.message(), run);
+        runs =
+            new Schedule.Runs(
+                isExtra ? group.wallMillis() : schedule.plannedMillis(), runs.skipped(), 0);
         started++;
       }
-      put(flow, group.entry.nextPosition(), row.message(), next(schedule, answer).with(runs));
+      Schedule next = isExtra && run != null ? schedule.requestedAt(0) : next(schedule, answer);
+      put(flow, group.entry.nextPosition(), row.message(), next.with(runs));
     }
     return new RunSchedules.Ran(started, skipped);
   }
@@ -145,17 +222,19 @@ public final class Schedules {
   }
 
   private static boolean hasSameTime(Schedule schedule, RunSchedules.Answer answer) {
-    return schedule.dueMicros() == answer.dueMicros();
+    return schedule.askMicros() == answer.dueMicros();
   }
 
-  /** Whether the last run was still in the queue when this entry began. */
-  private boolean isRunning(MessageQueue queue, Schedule.Runs runs) {
-    return !runs.last().equals(MessagePosition.NONE)
-        && group.reader.hasPayload(queue.id, runs.last());
+  /**
+   * Whether a run has not ended. It may be one that was redriven, or of an earlier schedule with
+   * this key.
+   */
+  private boolean isRunning(MessageQueue queue, String scheduleKey) {
+    return uniqueKeys.find(queue, Schedule.runKeyOf(scheduleKey)) != null;
   }
 
   /** Publishes a run with its schedule's payload, whatever the backlog. */
-  private MessagePosition start(Flow flow, MessageMetadata schedule, NewMessage run) {
+  private void start(Flow flow, MessageMetadata schedule, NewMessage run) {
     MessageQueue queue = flow.queue;
     Bytes payload = group.reader.readPayload(queue.id, schedule.published()).orElseThrow();
     MessagePosition position = group.entry.nextPosition();
@@ -163,9 +242,14 @@ public final class Schedules {
         queue.sum, new PayloadRecord(queue.id, position, payload), schedule.payloadHash());
     var options = (Publication.Message) run.publication(); // A run is always an ordinary message.
     publications.publish(
-        flow, run.metadata().publishedAt(position, schedule.payloadHash()), options);
+        flow,
+        run.metadata().publishedAt(position, schedule.payloadHash()),
+        new Publication.Message(
+            options.delayMillis(),
+            options.ttlMillis(),
+            Schedule.runKeyOf(schedule.traits().uniqueKey()),
+            0));
     group.report(ActivityListener.Event.PUBLISHED, flow, "");
-    return position;
   }
 
   /** An interval keeps its phase. Times that were missed in an outage are left out. */
@@ -182,7 +266,7 @@ public final class Schedules {
 
   private void put(
       Flow flow, MessagePosition position, MessageMetadata message, Schedule schedule) {
-    long dueMicros = Math.max(group.logTimeMicros(), schedule.dueMicros());
+    long dueMicros = Math.max(group.logTimeMicros(), schedule.askMicros());
     waiting.put(flow, new Place.Delayed(dueMicros, RowKind.SCHEDULE), position, message);
     uniqueKeys.setState(flow.queue, message.traits().uniqueKey(), schedule);
   }

@@ -5,6 +5,7 @@ import dev.vez.domain.id.MessagePosition;
 import dev.vez.domain.id.QueueId;
 import dev.vez.domain.message.MessageMetadata;
 import dev.vez.domain.message.Place;
+import dev.vez.domain.message.RowKind;
 import dev.vez.domain.queue.backlog.Backlog;
 import dev.vez.domain.queue.backlog.Lanes;
 import dev.vez.domain.queue.state.Flow;
@@ -120,6 +121,15 @@ public final class WaitingMessages {
     return next.filter(it -> it.position().equals(position)).findFirst().orElse(null);
   }
 
+  /**
+   * Returns the follow-up or schedule with a unique key; null if a row of this kind does not hold
+   * the key.
+   */
+  @Nullable WaitingMessage find(MessageQueue queue, String uniqueKey, RowKind kind) {
+    UniqueKeys.Holder holder = uniqueKeys.find(queue, uniqueKey);
+    return holder == null || holder.record().place().kind() != kind ? null : find(queue, holder);
+  }
+
   /** Returns the row to which a unique key refers. The message must not have a lease. */
   WaitingMessage find(MessageQueue queue, UniqueKeys.Holder holder) {
     UniqueKeyRecord at = holder.record();
@@ -155,7 +165,44 @@ public final class WaitingMessages {
   /** Removes a message from its queue. */
   public void end(WaitingMessage waiting, Ending ending) {
     remove(waiting);
+    if (ending == Ending.CANCELLED || ending == Ending.PURGED) {
+      endRetryPause(waiting);
+    }
     ended.end(waiting.flow().queue, waiting.message(), ending);
+  }
+
+  /**
+   * Whether a message waits for its retry delay: as a delayed row, or in a lane or flow that keeps
+   * the order.
+   */
+  public boolean awaitsRetry(WaitingMessage row) {
+    return row.message().attempts() > 0
+        && (row.place() instanceof Place.Delayed
+            ? row.place().kind().becomesPending()
+            : lanes.hasRetryPause(row.flow(), row.message().lane()));
+  }
+
+  /** Ends the wait of a message that is scheduled or {@linkplain #awaitsRetry awaits a retry}. */
+  public void endDelay(WaitingMessage row) {
+    if (row.place() instanceof Place.Delayed) {
+      MessageMetadata message = row.message();
+      // The wait of a scheduled message counts from its due time, which is now.
+      long dueMillis = Math.min(message.publishedAtMillis(), group.wallMillis());
+      remove(row);
+      makePending(row, message.with(message.traits(), dueMillis));
+    } else {
+      endRetryPause(row);
+    }
+  }
+
+  /**
+   * Lets the lane or flow continue if it waits for the retry of this message. Failed messages that
+   * ran concurrently share one pause.
+   */
+  void endRetryPause(WaitingMessage row) {
+    if (!(row.place() instanceof Place.Delayed) && awaitsRetry(row)) {
+      lanes.endRetryPause(row.flow(), row.message().lane());
+    }
   }
 
   /**

@@ -133,7 +133,10 @@ final class StallRules {
     KeyState.Schedule.Runs runs = schedule.runs();
     long millis = Math.max(0, group.wallMillisAt(nowMicros) - runs.lastMillis());
     return runs.skippedInRow() >= (millis < GRACE_MILLIS ? MANY_SKIPS : 2)
-            && group.reader.hasPayload(key.queue(), runs.last())
+            && group
+                .reader
+                .readUniqueKey(key.queue(), KeyState.Schedule.runKeyOf(key.uniqueKey()))
+                .isPresent()
         ? new Stall(
             Stall.Kind.SKIPPING_SCHEDULE,
             key.tenant(),

@@ -7,10 +7,13 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** The last purge, redrive and rekey of a queue. {@link MessageQueue#setSweep} changes them. */
+/**
+ * The last purge, retry, redrive and rekey of a queue. {@link MessageQueue#setSweep} changes them.
+ */
 public final class QueueSweeps {
 
   private @Nullable Sweep purge;
+  private @Nullable Sweep retry;
   private @Nullable Sweep redrive;
   private @Nullable Sweep rekey;
 
@@ -19,14 +22,15 @@ public final class QueueSweeps {
   void set(Sweep sweep) {
     switch (sweep.task()) {
       case SweepTask.Purge _ -> purge = sweep;
+      case SweepTask.Retry _ -> retry = sweep;
       case SweepTask.Redrive _ -> redrive = sweep;
       case SweepTask.Rekey _ -> rekey = sweep;
     }
   }
 
-  /** Returns the last purge, redrive and rekey, as far as they exist. */
+  /** Returns the last purge, retry, redrive and rekey, as far as they exist. */
   public List<Sweep> all() {
-    return Stream.of(purge, redrive, rekey).flatMap(Stream::ofNullable).toList();
+    return Stream.of(purge, retry, redrive, rekey).flatMap(Stream::ofNullable).toList();
   }
 
   public @Nullable Sweep lastRedrive() {
@@ -46,7 +50,7 @@ public final class QueueSweeps {
     return last != null && (last.isRunning() || index < last.endIndex());
   }
 
-  /** Whether a purge is in progress. Rekeys and redrives of the queue wait for its end. */
+  /** Whether a purge is in progress. The other sweeps of the queue wait for its end. */
   public boolean isPurging() {
     Sweep last = purge;
     return last != null && last.isRunning();
@@ -79,8 +83,17 @@ public final class QueueSweeps {
     return last != null && last.isRunning();
   }
 
-  /** Returns the purge or redrive that continues next, or null if none is in progress. */
+  /** Whether a retry is in progress. */
+  public boolean isRetrying() {
+    Sweep last = retry;
+    return last != null && last.isRunning();
+  }
+
+  /**
+   * Returns the sweep that continues next, or null. A redrive is last, because its rate can make it
+   * slow.
+   */
   public @Nullable Sweep next() {
-    return isPurging() ? purge : isRedriving() ? redrive : null;
+    return isPurging() ? purge : isRetrying() ? retry : isRedriving() ? redrive : null;
   }
 }

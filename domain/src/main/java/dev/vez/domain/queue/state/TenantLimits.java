@@ -26,6 +26,9 @@ public final class TenantLimits {
   /** Log time until which nothing is delivered, 0 if the tenant is not paused. */
   private long pausedUntilMicros;
 
+  /** The part of the pause that is not a retry delay. */
+  private long requestedUntilMicros;
+
   /** The token bucket after the last delivery, null without a rate limit. */
   private @Nullable TokenBucket bucket;
 
@@ -39,6 +42,7 @@ public final class TenantLimits {
 
   void restore(FlowLimits record) {
     pausedUntilMicros = record.pausedUntilMicros();
+    requestedUntilMicros = record.requestedUntilMicros();
     if (record.refilledAtMicros() > 0) {
       bucket =
           new TokenBucket(
@@ -57,6 +61,15 @@ public final class TenantLimits {
 
   /** Delivers nothing until a log time. Never shortens a pause. The flow parks in its next turn. */
   public void pauseUntil(long micros) {
+    if (micros > requestedUntilMicros) {
+      flow.markDirty();
+      requestedUntilMicros = micros;
+    }
+    pauseForRetry(micros);
+  }
+
+  /** Like {@link #pauseUntil}, but {@link #endRetryPause} reverts it. */
+  public void pauseForRetry(long micros) {
     if (micros > pausedUntilMicros) {
       flow.markDirty();
       pausedUntilMicros = micros;
@@ -66,11 +79,27 @@ public final class TenantLimits {
     }
   }
 
-  /** Ends a pause that {@link #pauseUntil} began. */
+  /** Ends any pause, except that of the tenant's settings. */
   public void endPause() {
-    if (pausedUntilMicros != 0) {
+    requestedUntilMicros = 0;
+    endRetryPause();
+  }
+
+  /** Whether there is a pause that {@link #endPause} would end. */
+  public boolean hasPause() {
+    return pausedUntilMicros > nowMicros();
+  }
+
+  /** Whether a retry delay holds the flow back for longer than any requested pause. */
+  public boolean hasRetryPause() {
+    return pausedUntilMicros > Math.max(requestedUntilMicros, nowMicros());
+  }
+
+  /** Shortens the pause to what {@link #pauseUntil} has requested. */
+  public void endRetryPause() {
+    if (pausedUntilMicros != requestedUntilMicros) {
       flow.markDirty();
-      pausedUntilMicros = 0;
+      pausedUntilMicros = requestedUntilMicros;
       if (flow.dueMicros(FlowTimers.Kind.CHECK) != 0) {
         scheduleCheck();
       }
@@ -203,6 +232,7 @@ public final class TenantLimits {
         last == null ? 0 : last.tokensMicros(),
         last == null ? 0 : last.remainder(),
         last == null ? 0 : last.refilledAtMicros(),
-        ofFirst == null ? 0 : ofFirst.keptUntilMicros);
+        ofFirst == null ? 0 : ofFirst.keptUntilMicros,
+        requestedUntilMicros);
   }
 }

@@ -19,7 +19,6 @@ import dev.vez.domain.record.DelayedMessageRecord;
 import dev.vez.domain.record.FlowRecord;
 import dev.vez.domain.record.MessageRecord;
 import dev.vez.domain.record.Sweep;
-import dev.vez.domain.record.SweepTask;
 import dev.vez.domain.record.UniqueKeyRecord;
 import dev.vez.domain.record.UnkeyedMessageRecord;
 import java.util.ArrayList;
@@ -62,9 +61,9 @@ public final class MessageBrowser {
 
   /** Returns the next messages of a sweep, possibly including newer ones. */
   MessagePage read(MessageQueue queue, Sweep sweep, int max) {
-    if (sweep.task() instanceof SweepTask.Purge(String tenant, _, _, String lane)
-        && tenant != null
-        && !lane.isEmpty()) {
+    String tenant = sweep.tenant();
+    String lane = sweep.task().lane();
+    if (tenant != null && !lane.isEmpty()) {
       return readLane(
           queue, sweep.state(), tenant, lane, sweep.next(), sweep.id().index() + 1, max);
     }

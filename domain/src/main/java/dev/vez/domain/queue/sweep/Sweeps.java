@@ -3,6 +3,7 @@ package dev.vez.domain.queue.sweep;
 import dev.vez.domain.command.CommandOutcome;
 import dev.vez.domain.command.PauseRedrive;
 import dev.vez.domain.command.StartSweep;
+import dev.vez.domain.config.Setting;
 import dev.vez.domain.effect.RekeyNeeded;
 import dev.vez.domain.effect.SweepFinished;
 import dev.vez.domain.id.QueueId;
@@ -33,9 +34,9 @@ import java.util.Objects;
 import java.util.function.Predicate;
 
 /**
- * Purges and redrives. Each is a cursor in the record of its queue. Each later entry removes or
- * moves a limited number of messages and advances the cursor. ({@link Rekeys} need the leader to
- * continue.)
+ * Purges, retries and redrives. Each is a cursor in the record of its queue. Each later entry
+ * removes or moves a limited number of messages and advances the cursor. ({@link Rekeys} need the
+ * leader to continue.)
  *
  * <p>A sweep only concerns messages whose positions are older than its ID. All messages that arrive
  * later have newer ones, also dead letters and redriven messages. A purge goes through the delayed
@@ -53,8 +54,8 @@ public final class Sweeps {
   private static final long SECOND_MICROS = 1_000_000;
 
   /**
-   * A redrive can remove the former holder of a key from its destination. A purge that followed in
-   * the same entry would still read that row from the store.
+   * A redrive can remove the former holder of a key from its destination. A purge or retry that
+   * followed in the same entry would still read that row from the store.
    */
   private static final Comparator<MessageQueue> PURGES_FIRST =
       Comparator.comparing(
@@ -95,6 +96,12 @@ public final class Sweeps {
           return new StartSweep.AlreadyRunning();
         }
         first = purge.isCancellation() ? MessageState.LEASED : MessageState.DELAYED;
+      }
+      case SweepTask.Retry _ -> {
+        if (queue.sweeps.isRetrying()) {
+          return new StartSweep.AlreadyRunning();
+        }
+        first = MessageState.DELAYED;
       }
       case SweepTask.Redrive _ -> {
         if (queue.sweeps.isRedriving()) {
@@ -166,11 +173,30 @@ public final class Sweeps {
                     sweep.restingUntil(group.logTimeMicros()),
                     max,
                     message -> remove(queue, message, purge)));
+        case SweepTask.Retry _ -> write(queue, retry(queue, sweep, max));
         case SweepTask.Redrive redrive -> write(queue, redrive(queue, sweep, redrive, max));
         case SweepTask.Rekey _ -> throw new IllegalStateException("Only the leader can rekey");
       }
     }
     return deadlines.nextMicros() <= group.logTimeMicros();
+  }
+
+  /**
+   * Continues a retry. Failed messages wait among the pending ones only if the queue keeps the
+   * order.
+   */
+  private Sweep retry(MessageQueue queue, Sweep sweep, int max) {
+    if (sweep.state() == MessageState.PENDING && !queue.settings().flag(Setting.KEEP_ORDER)) {
+      return sweep.finished(group.entry.index());
+    }
+    return advance(
+        queue,
+        sweep.restingUntil(group.logTimeMicros()),
+        max,
+        message -> {
+          waiting.endDelay(locate(queue, message));
+          return true;
+        });
   }
 
   /**
@@ -228,6 +254,7 @@ public final class Sweeps {
   }
 
   private boolean concerns(MessageQueue queue, Sweep sweep, MessageView message) {
+    String error = sweep.task().error();
     return sweep.isAfter(message.position())
         && switch (sweep.task()) {
           case SweepTask.Purge purge ->
@@ -236,11 +263,11 @@ public final class Sweeps {
                       || waiting.isPurgeable(locate(queue, message)))
                   && (!message.kind().survivesPurge()
                       || (purge.isCancellation() && !purge.isReset()));
-          case SweepTask.Redrive redrive ->
-              (redrive.error() == null || hasError(queue, message.message(), redrive.error()))
-                  && deadLetters.destinationOf(message, redrive) != null;
+          case SweepTask.Redrive redrive -> deadLetters.destinationOf(message, redrive) != null;
+          case SweepTask.Retry _ -> waiting.awaitsRetry(locate(queue, message));
           case SweepTask.Rekey _ -> true;
-        };
+        }
+        && (error == null || hasError(queue, message.message(), error));
   }
 
   /** Whether the last error of a message, or its pattern, is this text. */

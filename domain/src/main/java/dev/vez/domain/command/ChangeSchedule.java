@@ -1,0 +1,16 @@
+package dev.vez.domain.command;
+
+import dev.vez.domain.id.QueueId;
+
+/** Runs, pauses or resumes a schedule. Its outcomes are those of {@link ChangeMessage}. */
+public record ChangeSchedule(QueueId queue, String uniqueKey, Action action)
+    implements MessageCommand {
+
+  /** What happens to the schedule. */
+  public enum Action {
+    /** Asks the leader for an extra run, in place of a run that awaits a retry. */
+    RUN_NOW,
+    PAUSE,
+    RESUME
+  }
+}
