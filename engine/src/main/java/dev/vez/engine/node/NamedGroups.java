@@ -72,6 +72,7 @@ final class NamedGroups {
   // Only accessed on the executor.
   private boolean isTicking;
   private long reportedNanos;
+  private long announcedIndex;
 
   /**
    * @param self this node; null if it is standalone
@@ -282,6 +283,7 @@ final class NamedGroups {
       tick();
     }
     replicas.wake();
+    announceDirectory();
     reports.expire();
     report();
     updateLeaders();
@@ -290,6 +292,19 @@ final class NamedGroups {
         .filter(each -> each.condition.getAsBoolean())
         .toList()
         .forEach(each -> each.isMet.complete(true));
+  }
+
+  /**
+   * Followers learn that an entry is committed only from the next entry or heartbeat. On an idle
+   * cluster, they would open new groups late, and seem to lag. So the leader follows each change
+   * with another entry.
+   */
+  private void announceDirectory() {
+    long index = directory().index();
+    if (cluster != null && index > announcedIndex && ofDefault.isLeading()) {
+      announcedIndex = index;
+      var _ = ofDefault.group().catalogueIndex();
+    }
   }
 
   private void report() {
