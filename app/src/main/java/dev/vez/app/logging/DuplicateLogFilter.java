@@ -34,9 +34,13 @@ final class DuplicateLogFilter extends TurboFilter {
   /** Matches values in preformatted messages. */
   private static final Pattern VALUES = Pattern.compile("[0-9]+");
 
-  /** JRaft warns if a new node has no snapshot, and while a leader probes a follower's log. */
+  /**
+   * JRaft warns if a new node has no snapshot, while a leader probes a follower's log, and of votes
+   * that arrive after an election is won.
+   */
   private static final Pattern ROUTINE =
-      Pattern.compile("No data for snapshot reader|reject term_unmatched");
+      Pattern.compile(
+          "No data for snapshot reader|reject term_unmatched|received invalid RequestVoteResponse");
 
   private final LongSupplier nanoTime;
   private final Map<String, Integer> counts = new HashMap<>();
