@@ -27,9 +27,9 @@ final class SimulationIT {
    * Enough for every kind of fault, and to detect most defects in docs/simulation.md. {@code
    * MutantIT} runs the seeds that detect the others.
    */
-  private static final long GATE_SEEDS = 238;
+  private static final long GATE_SEEDS = 476;
 
-  private static final int GATE_PARTS = 14;
+  private static final int GATE_PARTS = 28;
 
   /** Can be set with {@code -Dvez.simulation.seeds} for longer runs. */
   private static final long NIGHTLY_SEEDS = Long.getLong("vez.simulation.seeds", 20_000);
@@ -45,7 +45,7 @@ final class SimulationIT {
     Summary summary = explore(1, QUICK_SEEDS);
 
     assertThat(summary.failures()).as(() -> TEXT.of(summary)).isEmpty();
-    assertThat(summary.accepted()).isGreaterThan(2_000);
+    assertThat(summary.accepted()).isGreaterThan(2_000); assertThat(summary.runsWithGroups()).isBetween(1L, QUICK_SEEDS - 1);
   }
 
   @Test
@@ -101,7 +101,9 @@ final class SimulationIT {
             // One entry lifts the limit on attempts, applies a nack, and sets the limit again.
             RunPlan.of(4_002_959).using(Set.of(Feature.RESULTS)),
             // Dispatching completes a batch during a purge, and the follow-up has a lane.
-            RunPlan.of(77_003_376));
+            RunPlan.of(77_003_376),
+// A node joins a restored cluster before its first node has become a member.
+RunPlan.of(45));
 
     assertThat(plans).allSatisfy(plan -> assertThat(Simulation.run(plan).violation()).isEmpty());
   }
