@@ -3,11 +3,13 @@ package dev.vez.engine.cluster.membership;
 import dev.vez.domain.command.AddMember;
 import dev.vez.domain.id.GroupId;
 import dev.vez.domain.record.MemberRecord;
+import dev.vez.domain.record.Placement;
 import dev.vez.engine.cluster.leadership.ConsensusGroupClient;
 import dev.vez.engine.cluster.peer.ClusterSetup;
 import dev.vez.engine.cluster.peer.NodeState;
 import dev.vez.engine.delivery.QueueGroup;
 import dev.vez.ports.consensus.ChangeResult;
+import dev.vez.ports.consensus.GroupMember;
 import dev.vez.ports.consensus.GroupView;
 import dev.vez.ports.consensus.MembershipChange;
 import dev.vez.ports.consensus.SnapshotCopy;
@@ -22,6 +24,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -163,9 +166,11 @@ public final class MembershipReconciler {
     Set<Long> nodes = new TreeSet<>();
     queueGroup.catalogue().members().withAway().forEach(member -> nodes.add(member.nodeId()));
     control.viewHere().members().forEach(member -> nodes.add(member.nodeId()));
+    Set<Long> asked = new TreeSet<>(nodes);
+    removedReplicas().forEach(replica -> asked.add(replica.nodeId()));
     CompletionStage<Void> _ =
         control
-            .states(nodes)
+            .states(asked)
             .thenCompose(
                 states -> {
                   divergence.check(GroupId.DEFAULT, states);
@@ -273,7 +278,11 @@ public final class MembershipReconciler {
       return CompletableFuture.completedFuture(false);
     }
     List<ReplicaPlacement.Step> steps =
-        new ReplicaPlacement(queueGroup.catalogue().members().all(), view, reachable).steps();
+        Stream.concat(
+                readmissions(view, reachable),
+                new ReplicaPlacement(queueGroup.catalogue().members().all(), view, reachable)
+                    .steps().stream())
+            .toList();
     if (steps.isEmpty() || mustStay(steps.getFirst(), reachable)) {
       return CompletableFuture.completedFuture(false);
     }
@@ -296,6 +305,23 @@ public final class MembershipReconciler {
     return step instanceof ReplicaPlacement.Step.Change(MembershipChange.Remove(var node))
         && reachable.contains(node)
         && !queueGroup.catalogue().directory().groupsOn(node).isEmpty();
+  }
+
+  /**
+   * If such a node was down during its removal, it gets the directory as a learner when it returns.
+   */
+  private Stream<ReplicaPlacement.Step> readmissions(GroupView view, Set<Long> reachable) {
+    return removedReplicas()
+        .filter(each -> reachable.contains(each.nodeId()) && !view.nodes().contains(each.nodeId()))
+        .map(each -> new GroupMember(each.nodeId(), each.address(), GroupMember.Role.LEARNER))
+        .map(learner -> new ReplicaPlacement.Step.Change(new MembershipChange.AddLearner(learner)));
+  }
+
+  /** The replicas of named groups on nodes that are no longer members of the cluster. */
+  private Stream<Placement.Replica> removedReplicas() {
+    return queueGroup.catalogue().directory().groups().stream()
+        .flatMap(group -> group.placement().leaving().stream())
+        .filter(each -> queueGroup.catalogue().members().find(each.nodeId()) == null);
   }
 
   private boolean report(
