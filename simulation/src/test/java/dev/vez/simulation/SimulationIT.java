@@ -45,7 +45,8 @@ final class SimulationIT {
     Summary summary = explore(1, QUICK_SEEDS);
 
     assertThat(summary.failures()).as(() -> TEXT.of(summary)).isEmpty();
-    assertThat(summary.accepted()).isGreaterThan(2_000); assertThat(summary.runsWithGroups()).isBetween(1L, QUICK_SEEDS - 1);
+    assertThat(summary.accepted()).isGreaterThan(2_000);
+    assertThat(summary.runsWithGroups()).isBetween(1L, QUICK_SEEDS - 1);
   }
 
   @Test
@@ -102,8 +103,10 @@ final class SimulationIT {
             RunPlan.of(4_002_959).using(Set.of(Feature.RESULTS)),
             // Dispatching completes a batch during a purge, and the follow-up has a lane.
             RunPlan.of(77_003_376),
-// A node joins a restored cluster before its first node has become a member.
-RunPlan.of(45));
+            // A node joins a restored cluster before its first node has become a member.
+            RunPlan.of(45),
+            // A node is removed while it is down, and a new group needs its vote.
+            RunPlan.of(131));
 
     assertThat(plans).allSatisfy(plan -> assertThat(Simulation.run(plan).violation()).isEmpty());
   }

@@ -8,6 +8,7 @@ import dev.vez.domain.command.Command;
 import dev.vez.domain.command.DeleteQueue;
 import dev.vez.domain.command.SetConfig;
 import dev.vez.domain.config.SettingsChange;
+import dev.vez.domain.config.Target;
 import dev.vez.domain.id.QueueId;
 import dev.vez.domain.record.CatalogueRecord;
 import dev.vez.domain.record.Mutation;
@@ -68,11 +69,20 @@ final class CatalogueReading {
     return command instanceof ChangeSettings(var change, _)
         && (change.target().queue().startsWith(RunFacts.TEMPORARY)
             || change.target().key().equals(RunFacts.ANCHOR))
-        && mutations.stream()
-            .noneMatch(
-                each ->
-                    each instanceof Mutation.Put(SettingsRecord stored, _)
-                        && stored.target().equals(change.target()));
+        && !leavesSettings(change.target(), mutations);
+  }
+
+  private static boolean leavesSettings(Target target, List<Mutation> mutations) {
+    RecordKey key = new RecordKey.OfSettings(target);
+    boolean isStored = false;
+    for (Mutation each : mutations) {
+      if (each instanceof Mutation.Put(var record, _) && record.key().equals(key)) {
+        isStored = true;
+      } else if (each instanceof Mutation.Remove(var removed) && removed.equals(key)) {
+        isStored = false;
+      }
+    }
+    return isStored;
   }
 
   /** Returns the settings that are wrong after the entry that was read last. */
