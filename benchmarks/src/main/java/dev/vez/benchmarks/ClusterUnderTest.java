@@ -25,8 +25,9 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
-/** A cluster of three brokers, each in its own process. */
+/** A cluster of brokers, three by default, each in its own process. */
 public final class ClusterUnderTest implements AutoCloseable {
 
   public static final int NODES = 3;
@@ -50,11 +51,19 @@ public final class ClusterUnderTest implements AutoCloseable {
    * @param heap value of {@code -Xmx}
    * @param roundTrip added to every exchange between two nodes
    * @param sections further configuration
+   * @param nodes number of nodes
+   * @param jvmOptions further options of the JVMs
    */
-  public record Setup(String heap, Duration roundTrip, String sections) {
+  public record Setup(
+      String heap, Duration roundTrip, String sections, int nodes, List<String> jvmOptions) {
 
     /** Like small servers. Three brokers and the clients share the machine. */
     public static final Setup DEFAULT = new Setup("512m", Duration.ZERO, "");
+
+    /** Three nodes. */
+    public Setup(String heap, Duration roundTrip, String sections) {
+      this(heap, roundTrip, sections, NODES, List.of());
+    }
   }
 
   private final List<SlowLink> links = new ArrayList<>();
@@ -90,7 +99,7 @@ public final class ClusterUnderTest implements AutoCloseable {
     ClusterUnderTest cluster = new ClusterUnderTest();
     try {
       int first = 0;
-      for (int node = 1; node <= NODES; node++) {
+      for (int node = 1; node <= setup.nodes(); node++) {
         int port = LoopbackPorts.free();
         int bound = LoopbackPorts.free();
         int advertised = bound;
@@ -102,7 +111,8 @@ public final class ClusterUnderTest implements AutoCloseable {
         BrokerUnderTest broker =
             new BrokerUnderTest(
                 Files.createDirectory(folder.resolve("node-" + node)),
-                List.of("-Xmx" + setup.heap()),
+                Stream.concat(Stream.of("-Xmx" + setup.heap()), setup.jvmOptions().stream())
+                    .toList(),
                 port,
                 """
                 [cluster]
@@ -134,7 +144,7 @@ public final class ClusterUnderTest implements AutoCloseable {
         awaitStatus(
             "node " + node + " to join",
             cluster.client(1),
-            status -> status.getGroup().getVotersCount() == started);
+            status -> hasMembers(status.getGroup(), started));
         if (node == 1) {
           fill.accept(cluster.client(1));
         }
@@ -284,9 +294,9 @@ public final class ClusterUnderTest implements AutoCloseable {
   }
 
   private boolean isWhole() {
-    for (int node = 1; node <= NODES; node++) {
+    for (int node = 1; node <= nodes.size(); node++) {
       try {
-        if (!isWhole(status(node))) {
+        if (!isWhole(status(node), nodes.size())) {
           return false;
         }
       } catch (CompletionException notYet) {
@@ -298,21 +308,30 @@ public final class ClusterUnderTest implements AutoCloseable {
 
   /** Whether a status shows all nodes as reachable and caught up. */
   public static boolean isWhole(GetStatusResponse status) {
-    return status.getNodesCount() == NODES
-        && status.getNodesList().stream()
-            .allMatch(node -> node.getReachable() && !node.getJoining())
-        && isWhole(status.getGroup());
+    return isWhole(status, NODES);
   }
 
-  private static boolean isWhole(ClusterGroup group) {
+  private static boolean isWhole(GetStatusResponse status, int size) {
+    return status.getNodesCount() == size
+        && status.getNodesList().stream()
+            .allMatch(node -> node.getReachable() && !node.getJoining())
+        && isWhole(status.getGroup(), size);
+  }
+
+  private static boolean isWhole(ClusterGroup group, int size) {
     // Not the committed index, which includes the library's internal entries.
     long applied =
         group.getReplicasList().stream().mapToLong(GroupReplica::getAppliedIndex).max().orElse(0);
     return group.getLeaderNodeId() != 0
-        && group.getVotersCount() == NODES
-        && group.getReplicasCount() == NODES
+        && hasMembers(group, size)
+        && group.getReplicasCount() == size
         && group.getReplicasList().stream()
             .allMatch(replica -> replica.getAppliedIndex() >= applied - LAG_MAX);
+  }
+
+  private static boolean hasMembers(ClusterGroup group, int size) {
+    return group.getVotersCount() >= Math.min(size, NODES)
+        && group.getVotersCount() + group.getLearnersCount() == size;
   }
 
   @Override

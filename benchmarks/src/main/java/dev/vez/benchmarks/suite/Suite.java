@@ -84,6 +84,7 @@ public final class Suite extends BaseCommand {
           new Backlog(),
           new FailOver(),
           new Cluster(),
+          new MultiRaft(),
           new Elections(),
           new Rejoin(),
           DeepCluster.ofMessages(),
