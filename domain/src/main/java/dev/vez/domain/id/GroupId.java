@@ -30,4 +30,12 @@ public record GroupId(int number, String name) {
   public String logPrefix() {
     return isDefault() ? "" : "Group " + name + ": ";
   }
+
+  /**
+   * Names the group at the start of a sentence that callers can see without permission for its
+   * queues.
+   */
+  public String publicLabel() {
+    return isPerQueue() ? "The group of a single queue" : "Group " + name;
+  }
 }

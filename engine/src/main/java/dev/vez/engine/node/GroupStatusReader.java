@@ -102,7 +102,7 @@ record GroupStatusReader(NamedGroups groups, Timers timers) {
 
   private static Problem unavailable(GroupId group) {
     return new Problem(
-        Problem.Kind.GROUP_UNAVAILABLE, true, "Group " + group.name() + " has no leader", 0);
+        Problem.Kind.GROUP_UNAVAILABLE, true, group.publicLabel() + " has no leader", 0);
   }
 
   private CompletionStage<List<Problem>> problems() {
@@ -125,7 +125,7 @@ record GroupStatusReader(NamedGroups groups, Timers timers) {
                                 new Problem(
                                     Problem.Kind.REPLICAS_DIVERGED,
                                     true,
-                                    group.logPrefix() + DivergenceDetector.summary(nodes),
+                                    group.publicLabel() + ": " + DivergenceDetector.summary(nodes),
                                     0)));
               }
               return problems;

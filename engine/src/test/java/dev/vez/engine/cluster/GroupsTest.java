@@ -80,6 +80,19 @@ class GroupsTest {
   }
 
   @Test
+  void shouldNotRevealAQueuesNameInTheHealthOfTheCluster() {
+    cluster.accepted(cluster.config(1).setConfig("groups.per_queue", "true"));
+    cluster.createQueue(5, "secret");
+    cluster.logs.group(2).lead(0);
+    cluster.scheduler.advanceMillis(100);
+
+    assertThat(cluster.accepted(cluster.engine(5).monitoring().health()).problems())
+        .singleElement()
+        .asString()
+        .doesNotContain("secret");
+  }
+
+  @Test
   void shouldHoldACallUntilAStaleNodeKnowsTheGroup() {
     cluster.logs.holdBack(5);
     cluster.accepted(cluster.groups().addPatterns("billing", NamePatterns.ofQueues("invoices")));

@@ -99,9 +99,7 @@ public final class MergedOverview
               .setKind(ProblemKind.PROBLEM_KIND_GROUP_UNAVAILABLE)
               .setCritical(true)
               .setSummary(
-                  "Group "
-                      + part.getKey().name()
-                      + " does not answer, so its queues are not listed");
+                  part.getKey().publicLabel() + " does not answer, so its queues are not listed");
           if (failed.failure().status().getCode() != Status.Code.UNAVAILABLE
               || page.getProblemsCount() == parts.size()) {
             return failed;
