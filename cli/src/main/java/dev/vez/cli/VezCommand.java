@@ -5,6 +5,7 @@ import dev.vez.cli.auth.AuthCommand;
 import dev.vez.cli.backup.BackupCommand;
 import dev.vez.cli.cert.CertCommand;
 import dev.vez.cli.cluster.ClusterCommand;
+import dev.vez.cli.cluster.PinsCommand;
 import dev.vez.cli.config.ConfigCommand;
 import dev.vez.cli.definitions.ExportCommand;
 import dev.vez.cli.definitions.ImportCommand;
@@ -13,11 +14,14 @@ import dev.vez.cli.queue.BatchCommand;
 import dev.vez.cli.queue.CancelCommand;
 import dev.vez.cli.queue.ConsumeCommand;
 import dev.vez.cli.queue.ExplainCommand;
+import dev.vez.cli.queue.LaneCommand;
 import dev.vez.cli.queue.LookupCommand;
 import dev.vez.cli.queue.MessageCommand;
 import dev.vez.cli.queue.PublishCommand;
 import dev.vez.cli.queue.QueueCommand;
 import dev.vez.cli.queue.RedriveCommand;
+import dev.vez.cli.queue.RetryCommand;
+import dev.vez.cli.queue.ScheduleCommand;
 import dev.vez.cli.queue.StopCommand;
 import dev.vez.cli.queue.TopCommand;
 import dev.vez.cli.relay.RelayCommand;
@@ -93,13 +97,17 @@ public final class VezCommand implements Runnable {
           AuthCommand.class,
           ClusterCommand.class,
           GroupsCommand.class,
+          PinsCommand.class,
           CertCommand.class,
           PublishCommand.class,
           BatchCommand.class,
+          ScheduleCommand.class,
+          LaneCommand.class,
           MessageCommand.class,
           CancelCommand.class,
           LookupCommand.class,
           StopCommand.class,
+          RetryCommand.class,
           RedriveCommand.class,
           ConsumeCommand.class,
           ExplainCommand.class,

@@ -1250,10 +1250,13 @@ final class BrokerCommandsTest {
       String address = "http://localhost:" + silent.getLocalPort();
       long start = System.nanoTime();
 
-      Invocation run = Invocation.of("queue", "list", "--addr", address);
+      Invocation run = Invocation.of("queue", "list", "--addr", address, "--request-timeout=1s");
 
       assertThat(run.code()).isEqualTo(1);
-      assertThat(run.err()).startsWith("Error: cannot connect to the broker at " + address);
+      assertThat(run.err())
+          .startsWith("Error: cannot connect to the broker at " + address)
+          .contains("no answer within 1s", "--request-timeout")
+          .doesNotContainIgnoringCase("deadline");
       assertThat(Duration.ofNanos(System.nanoTime() - start)).isLessThan(Duration.ofSeconds(15));
     }
   }
@@ -1274,7 +1277,7 @@ final class BrokerCommandsTest {
     try {
       String address = scheme + "127.0.0.1:" + web.getAddress().getPort();
 
-      assertThat(Invocation.of("queue", "list", "--addr", address).err())
+      assertThat(Invocation.of("queue", "list", "--addr", address, "--request-timeout=5s").err())
           .startsWith("Error: cannot connect to the broker at " + address + ": ");
     } finally {
       web.stop(0);

@@ -25,7 +25,7 @@ final class CommandLineDocumentTest {
   private static final Path DOCUMENT = Path.of("..", "docs", "cli.md");
 
   /** Matches the command name at the beginning of a table row, without its parameters. */
-  private static final Pattern ROW = Pattern.compile("\\| `(vez(?: [a-z]+)+)[ `].*");
+  private static final Pattern ROW = Pattern.compile("\\| `(vez(?: [a-z][a-z-]*)+)[ `].*");
 
   /**
    * A command in the text or in a block, without comments and what the shell does with it. The

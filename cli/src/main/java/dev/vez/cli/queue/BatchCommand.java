@@ -4,25 +4,33 @@ import com.google.protobuf.ByteString;
 import dev.vez.cli.support.BrokerCommand;
 import dev.vez.cli.support.BrokerOptions;
 import dev.vez.cli.support.BrokerSession;
+import dev.vez.cli.support.Columns;
 import dev.vez.cli.support.CommandFailure;
+import dev.vez.cli.support.Confirmation;
 import dev.vez.cli.support.DurationConverter;
 import dev.vez.cli.support.Polling;
 import dev.vez.cli.support.Route;
 import dev.vez.cli.support.TerminalText;
 import dev.vez.client.VezException;
+import dev.vez.protos.vez.v1.BatchAction;
 import dev.vez.protos.vez.v1.BatchRef;
+import dev.vez.protos.vez.v1.ChangeBatchRequest;
 import dev.vez.protos.vez.v1.CloseBatchRequest;
 import dev.vez.protos.vez.v1.ErrorReason;
+import dev.vez.protos.vez.v1.ListBatchMembersRequest;
+import dev.vez.protos.vez.v1.ListBatchMembersResponse;
 import dev.vez.protos.vez.v1.NewMessage;
 import dev.vez.protos.vez.v1.OnConflict;
 import dev.vez.protos.vez.v1.PublishRequest;
 import dev.vez.protos.vez.v1.PublishResult;
 import dev.vez.protos.vez.v1.PublishStatus;
 import dev.vez.protos.vez.v1.RetryKey;
+import dev.vez.protos.vez.v1.VezAdminGrpc;
 import dev.vez.protos.vez.v1.VezServiceGrpc;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -30,12 +38,19 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code vez batch}: opens, fills and closes a batch of jobs. */
+/** {@code vez batch}: opens, fills, closes and repairs a batch of jobs. */
 @Command(
     name = "batch",
     description = "Runs a follow-up once all jobs of a batch have finished.",
     synopsisSubcommandLabel = "COMMAND",
-    subcommands = {BatchCommand.Open.class, BatchCommand.Add.class, BatchCommand.Close.class},
+    subcommands = {
+      BatchCommand.Open.class,
+      BatchCommand.Add.class,
+      BatchCommand.Close.class,
+      BatchCommand.Members.class,
+      BatchCommand.Release.class,
+      BatchCommand.Delete.class
+    },
     footer = {
       "",
       "Example:",
@@ -66,7 +81,7 @@ public final class BatchCommand {
       RetryKey.Builder retry =
           RetryKey.newBuilder()
               .setKey(UUID.randomUUID().toString())
-              .setWindowMs(BrokerSession.SEND_TIMEOUT.toMillis());
+              .setWindowMs(session.retryTimeout().toMillis());
       PublishRequest request =
           PublishRequest.newBuilder().setQueue(queue).addMessages(message).setRetry(retry).build();
       return session
@@ -91,7 +106,7 @@ public final class BatchCommand {
         index = "0",
         paramLabel = "BATCH",
         description = "The batch, as printed by `vez batch open`.")
-    private String text = "";
+    String text = "";
 
     BatchRef batch = BatchRef.getDefaultInstance();
 
@@ -105,14 +120,14 @@ public final class BatchCommand {
       if (batch.getMessageId().equals(SKIPPED)) {
         note("Nothing to do: the batch was skipped");
       } else {
-        change(session);
+        runOnBatch(session);
       }
     }
 
-    abstract void change(BrokerSession session);
+    abstract void runOnBatch(BrokerSession session);
 
     @Override
-    protected final void check() {
+    protected void check() {
       String[] parts = text.split("/", 3);
       if (parts.length < 3) {
         throw usageError("BATCH must be QUEUE/ID/KEY, as printed by `vez batch open`");
@@ -123,6 +138,40 @@ public final class BatchCommand {
               .setMessageId(parts[1])
               .setUniqueKey(parts[2])
               .build();
+    }
+  }
+
+  /** A subcommand that operators can also give a queue and a key, because they lack the ID. */
+  abstract static class OfBatchOrKey extends OfBatch {
+
+    @Parameters(
+        index = "1",
+        arity = "0..1",
+        paramLabel = "KEY",
+        description = "Unique key of the batch. BATCH is then the queue of its follow-up.")
+    private @Nullable String key;
+
+    @Override
+    protected void check() {
+      if (key == null) {
+        super.check();
+      } else {
+        batch = BatchRef.newBuilder().setQueue(text).setUniqueKey(key).build();
+      }
+    }
+
+    final void apply(BrokerSession session, BatchAction action, String done) {
+      ChangeBatchRequest request =
+          ChangeBatchRequest.newBuilder()
+              .setQueue(batch.getQueue())
+              .setTenant(tenant)
+              .setUniqueKey(batch.getUniqueKey())
+              .setMessageId(batch.getMessageId())
+              .setAction(action)
+              .build();
+      print(
+          session.call(VezAdminGrpc.getChangeBatchMethod(), request),
+          done + " batch " + TerminalText.of(batch.getUniqueKey()));
     }
   }
 
@@ -238,7 +287,7 @@ public final class BatchCommand {
     private boolean hasWaited;
 
     @Override
-    void change(BrokerSession session) {
+    void runOnBatch(BrokerSession session) {
       for (String payload : payloads) {
         PublishResult member = requireAccepted(publishWithBackpressure(session, payload));
         print(member, member.getMessageId());
@@ -271,9 +320,13 @@ public final class BatchCommand {
         "Fails if the batch has timed out, or was cancelled or purged."
       },
       footer = {"", "Example: vez batch close $batch --tenant acme"})
-  static final class Close extends OfBatch {
+  static final class Close extends OfBatchOrKey {
     @Override
-    void change(BrokerSession session) {
+    void runOnBatch(BrokerSession session) {
+      if (batch.getMessageId().isEmpty()) {
+        apply(session, BatchAction.BATCH_ACTION_CLOSE, "Closed");
+        return;
+      }
       CloseBatchRequest request =
           CloseBatchRequest.newBuilder().setBatch(batch).setTenant(tenant).build();
       String key = TerminalText.of(batch.getUniqueKey());
@@ -292,6 +345,78 @@ public final class BatchCommand {
         }
         throw failure;
       }
+    }
+  }
+
+  @Command(
+      name = "members",
+      description = "Shows where the unfinished members of a batch are.",
+      footer = {"", "Example: vez batch members mail import-7 --tenant acme"})
+  static final class Members extends OfBatchOrKey {
+    @Override
+    void runOnBatch(BrokerSession session) {
+      ListBatchMembersRequest request =
+          ListBatchMembersRequest.newBuilder()
+              .setQueue(batch.getQueue())
+              .setTenant(tenant)
+              .setUniqueKey(batch.getUniqueKey())
+              .build();
+      print(session.call(VezAdminGrpc.getListBatchMembersMethod(), request), this::printForPeople);
+    }
+
+    private void printForPeople(ListBatchMembersResponse found) {
+      Columns table = Columns.ofTexts("ID", "QUEUE", "STATE", "ATTEMPTS");
+      for (var each : found.getMembersList()) {
+        String state = each.getState().name().replace("MESSAGE_STATE_", "");
+        table.row(
+            each.getMessageId(),
+            each.getQueue(),
+            state.toLowerCase(Locale.ROOT),
+            each.getAttempts());
+      }
+      table.print(out());
+      out()
+          .printf(
+              "Found %d of %d unfinished members.%n",
+              found.getMembersCount(), found.getUnfinished());
+      if (found.getMembersCount() < found.getUnfinished()) {
+        out()
+            .println(
+                found.getTruncated()
+                    ? "The search has reached its limit."
+                    : "The others have just moved, or their queue was deleted or is hidden from this API key.");
+      }
+    }
+  }
+
+  @Command(
+      name = "release",
+      description = "Runs the follow-up now. Unfinished members continue as ordinary jobs.",
+      footer = {"", "Example: vez batch release mail import-7 --tenant acme"})
+  static final class Release extends OfBatchOrKey {
+    @Override
+    void runOnBatch(BrokerSession session) {
+      apply(session, BatchAction.BATCH_ACTION_RELEASE, "Released the follow-up of");
+    }
+  }
+
+  @Command(
+      name = "delete",
+      description = "Cancels a batch like vez cancel, but frees its key at once.",
+      footer = {"", "Example: vez batch delete mail import-7 --tenant acme"})
+  static final class Delete extends OfBatchOrKey {
+
+    @Mixin private Confirmation confirmation = new Confirmation();
+
+    @Override
+    protected void check() {
+      super.check();
+      confirmation.require("Delete batch " + TerminalText.of(batch.getUniqueKey()) + "?");
+    }
+
+    @Override
+    void runOnBatch(BrokerSession session) {
+      apply(session, BatchAction.BATCH_ACTION_DELETE, "Deleted");
     }
   }
 }

@@ -16,6 +16,11 @@ final class JobTexts {
 
   private JobTexts() {}
 
+  /** Returns the message ID with which a place begins. */
+  static String idOf(String place) {
+    return TerminalText.of(place.split("\\.", 2)[0]);
+  }
+
   static boolean looksLikeId(String key) {
     return key.matches("\\p{XDigit}{8}(-\\p{XDigit}{4}){3}-\\p{XDigit}{12}");
   }

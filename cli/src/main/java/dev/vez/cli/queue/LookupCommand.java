@@ -109,7 +109,9 @@ public final class LookupCommand extends BrokerCommand {
         });
     line("ID", job.getMessageId());
     if (job.hasRepeat()) {
-      line("Next run", Instant.ofEpochMilli(job.getNextRunMs()) + ", in " + due);
+      line(
+          "Next run",
+          job.getPaused() ? "paused" : Instant.ofEpochMilli(job.getNextRunMs()) + ", in " + due);
       long last = job.getLastRunMs();
       line("Last run", last == 0 ? "none" : Instant.ofEpochMilli(last).toString());
       line("Skipped", Long.toString(job.getSkippedRuns()));

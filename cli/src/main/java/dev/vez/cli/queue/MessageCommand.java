@@ -6,16 +6,15 @@ import dev.vez.cli.support.BrokerSession;
 import dev.vez.cli.support.CommandFailure;
 import dev.vez.cli.support.Confirmation;
 import dev.vez.cli.support.Route;
-import dev.vez.cli.support.TerminalText;
 import dev.vez.protos.vez.v1.MessageRequest;
 import dev.vez.protos.vez.v1.MessageResponse;
 import dev.vez.protos.vez.v1.MessageState;
 import dev.vez.protos.vez.v1.PeekMessagesRequest;
-import dev.vez.protos.vez.v1.PeekMessagesResponse;
 import dev.vez.protos.vez.v1.PeekedMessage;
 import dev.vez.protos.vez.v1.VezAdminGrpc;
 import io.grpc.MethodDescriptor;
 import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -25,12 +24,13 @@ import picocli.CommandLine.Parameters;
 /** {@code vez message}: commands for one message. */
 @Command(
     name = "message",
-    description = "Shows, retries, redrives or deletes one message.",
+    description = "Shows, retries, dead-letters, redrives or deletes one message.",
     synopsisSubcommandLabel = "COMMAND",
     subcommands = {
       MessageCommand.Show.class,
       MessageCommand.Retry.class,
       MessageCommand.Redrive.class,
+      MessageCommand.DeadLetter.class,
       MessageCommand.Delete.class
     })
 public final class MessageCommand {
@@ -77,26 +77,24 @@ public final class MessageCommand {
               MessageState.MESSAGE_STATE_WAITING_FOR_BATCH,
               MessageState.MESSAGE_STATE_RECURRING)) {
         PeekMessagesRequest.Builder request =
-            PeekMessagesRequest.newBuilder().setQueue(queue).setState(state).setLimit(100);
+            PeekMessagesRequest.newBuilder().setQueue(queue).setState(state);
         if (tenant != null) {
           request.setTenant(tenant);
         }
-        do {
-          PeekMessagesResponse page =
-              session.call(VezAdminGrpc.getPeekMessagesMethod(), request.build());
-          for (PeekedMessage each : page.getMessagesList()) {
-            if (each.getMessage().getId().equalsIgnoreCase(id)) {
-              return each.getPlace();
-            }
-          }
-          request.setPageToken(page.getNextPageToken());
-        } while (!request.getPageToken().isEmpty());
+        Optional<PeekedMessage> found =
+            session
+                .peek(request)
+                .filter(each -> each.getMessage().getId().equalsIgnoreCase(id))
+                .findFirst();
+        if (found.isPresent()) {
+          return found.get().getPlace();
+        }
       }
       throw notFound();
     }
 
     final String messageId() {
-      return TerminalText.of(id.split("\\.", 2)[0]);
+      return JobTexts.idOf(id);
     }
 
     final CommandFailure notFound() {
@@ -159,6 +157,20 @@ public final class MessageCommand {
     @Override
     protected void run(BrokerSession session) {
       change(session, VezAdminGrpc.getRedriveMessageMethod(), "Redrove message %s");
+    }
+  }
+
+  @Command(
+      name = "dead-letter",
+      description = "Moves a message that is not running to the dead letters.",
+      footer = {"", "Example: vez message dead-letter orders 01a20b7e-8250-7000-85c8-923e69af1108"})
+  static final class DeadLetter extends OfOneMessage {
+    @Override
+    protected void run(BrokerSession session) {
+      change(
+          session,
+          VezAdminGrpc.getDeadLetterMessageMethod(),
+          "Moved message %s to the dead letters");
     }
   }
 

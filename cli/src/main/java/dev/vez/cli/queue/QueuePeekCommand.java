@@ -164,7 +164,10 @@ final class QueuePeekCommand extends BrokerCommand {
               peeked.getCancelled()
                   ? JobTexts.cancelling(peeked.getCounts())
                   : "waiting for " + JobTexts.batch(peeked.getCounts(), peeked.getClosed());
-          case MESSAGE_STATE_RECURRING -> "recurring " + JobTexts.rule(peeked.getRepeat());
+          case MESSAGE_STATE_RECURRING ->
+              "recurring "
+                  + JobTexts.rule(peeked.getRepeat())
+                  + (peeked.getPaused() ? ", paused" : "");
           case MESSAGE_STATE_UNSPECIFIED, UNRECOGNIZED -> "unknown";
         };
     String details =
@@ -172,6 +175,7 @@ final class QueuePeekCommand extends BrokerCommand {
                 .formatted(
                     state,
                     peeked.hasRemainingMs()
+                            && !peeked.getPaused()
                             && peeked.getState() != MessageState.MESSAGE_STATE_RUNNING
                         ? (peeked.hasCounts() ? ", times out in " : ", due in ")
                             + WaitTexts.duration(Duration.ofMillis(peeked.getRemainingMs()))
@@ -182,6 +186,9 @@ final class QueuePeekCommand extends BrokerCommand {
                             Instant.now())),
                     peeked.getPayloadBytes())
             + JobTexts.key(peeked.getUniqueKey(), message.getId())
+            + (peeked.hasRun()
+                ? "  schedule=" + TerminalText.of(peeked.getRun().getSchedule())
+                : "")
             + (peeked.hasExpiresInMs()
                 ? "  expires in " + WaitTexts.duration(Duration.ofMillis(peeked.getExpiresInMs()))
                 : "")

@@ -9,7 +9,6 @@ import dev.vez.protos.vez.v1.PurgeMessagesRequest;
 import dev.vez.protos.vez.v1.PurgeMessagesResponse;
 import dev.vez.protos.vez.v1.VezAdminGrpc;
 import java.time.Duration;
-import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -34,11 +33,7 @@ final class QueuePurgeCommand extends BrokerCommand {
   @Parameters(paramLabel = "QUEUE", description = "Name of the queue.")
   private String queue = "";
 
-  @Option(
-      names = "--tenant",
-      paramLabel = "TENANT",
-      description = "Delete only this tenant's messages.")
-  private @Nullable String tenant;
+  @Mixin private MessageFilter filter = new MessageFilter();
 
   @Option(
       names = "--older-than",
@@ -47,19 +42,11 @@ final class QueuePurgeCommand extends BrokerCommand {
       description = "Delete only messages older than this, such as 90s, 15m, 2h or 7d.")
   private Duration olderThan = Duration.ZERO;
 
-  @Option(
-      names = "--lane",
-      paramLabel = "LANE",
-      description = "Delete only messages in this lane of --tenant.")
-  private @Nullable String lane;
-
   @Mixin private Confirmation confirmation = new Confirmation();
 
   @Override
   protected void check() {
-    if (lane != null && (lane.isEmpty() || tenant == null)) {
-      throw usageError("--lane requires a lane name and --tenant");
-    }
+    filter.check(this);
     confirmation.require(
         "Delete %s of queue \"%s\"%s%s?"
             .formatted(
@@ -67,26 +54,20 @@ final class QueuePurgeCommand extends BrokerCommand {
                     ? "all messages"
                     : "messages older than " + DurationConverter.text(olderThan),
                 queue,
-                (tenant == null ? "" : " and tenant \"" + tenant + "\"")
-                    + (lane == null ? "" : " in lane \"" + lane + "\""),
+                filter.describe(),
                 olderThan.isZero() ? ", including those that are scheduled or retrying" : ""));
   }
 
   @Override
   protected Route route() {
-    return Route.filteredBy(tenant);
+    return filter.route();
   }
 
   @Override
   protected void run(BrokerSession session) {
     PurgeMessagesRequest.Builder request =
         PurgeMessagesRequest.newBuilder().setQueue(queue).setOlderThanMs(olderThan.toMillis());
-    if (tenant != null) {
-      request.setTenant(tenant);
-    }
-    if (lane != null) {
-      request.setLane(lane);
-    }
+    filter.apply(request::setTenant, request::setLane, request::setError);
     PurgeMessagesResponse response =
         session.callForLong(VezAdminGrpc.getPurgeMessagesMethod(), request.build());
     print(

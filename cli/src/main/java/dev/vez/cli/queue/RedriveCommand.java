@@ -6,8 +6,9 @@ import dev.vez.cli.support.Route;
 import dev.vez.protos.vez.v1.RedriveRequest;
 import dev.vez.protos.vez.v1.RedriveResponse;
 import dev.vez.protos.vez.v1.VezAdminGrpc;
-import org.jspecify.annotations.Nullable;
+import java.util.List;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -32,17 +33,7 @@ public final class RedriveCommand extends BrokerCommand {
       description = "Move at most N messages (default: 0, all current messages).")
   private long count;
 
-  @Option(
-      names = "--tenant",
-      paramLabel = "TENANT",
-      description = "Move only this tenant's messages.")
-  private @Nullable String tenant;
-
-  @Option(
-      names = "--error",
-      paramLabel = "TEXT",
-      description = "Move only messages whose last attempt failed with exactly this error.")
-  private @Nullable String error;
+  @Mixin private MessageFilter filter = new MessageFilter();
 
   @Option(
       names = "--rate",
@@ -67,14 +58,17 @@ public final class RedriveCommand extends BrokerCommand {
     if (rate < 0 || rate > RATE_MAX) {
       throw usageError("--rate must be between 0 and " + RATE_MAX);
     }
-    if (error != null && dryRun) {
-      throw usageError("--error cannot be combined with --dry-run");
+    filter.check(this);
+    for (String option : List.of("--error", "--lane")) {
+      if (dryRun && spec().commandLine().getParseResult().hasMatchedOption(option)) {
+        throw usageError(option + " cannot be combined with --dry-run");
+      }
     }
   }
 
   @Override
   protected Route route() {
-    Route route = Route.filteredBy(tenant);
+    Route route = filter.route();
     return count > 0 && route == Route.Scope.ALL ? Route.Scope.CHOSEN : route;
   }
 
@@ -87,12 +81,7 @@ public final class RedriveCommand extends BrokerCommand {
             .setCount(count)
             .setRatePerSecond(rate)
             .setDryRun(dryRun);
-    if (tenant != null) {
-      request.setTenant(tenant);
-    }
-    if (error != null) {
-      request.setError(error);
-    }
+    filter.apply(request::setTenant, request::setLane, request::setError);
     RedriveResponse response =
         session.callForLong(VezAdminGrpc.getRedriveMethod(), request.build());
     String messages =

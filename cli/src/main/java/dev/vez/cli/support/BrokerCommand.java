@@ -25,7 +25,7 @@ public abstract class BrokerCommand extends BaseCommand {
   protected abstract void run(BrokerSession session);
 
   /**
-   * Runs a command whose route is {@link Route.Scope#CONSUMED}.
+   * Runs a command whose route is {@link Route.Scope#CONSUMED} or {@link Route.Scope#TOGETHER}.
    *
    * @param unreachable the errors of the cells that have no session
    */
@@ -48,7 +48,7 @@ public abstract class BrokerCommand extends BaseCommand {
       try (BrokerSession session = connect(cells.getFirst(), client)) {
         run(session);
       }
-    } else if (route() == Route.Scope.CONSUMED) {
+    } else if (route() == Route.Scope.CONSUMED || route() == Route.Scope.TOGETHER) {
       runInReachable(cells, client);
     } else {
       runInEach(cells, client);
@@ -66,7 +66,7 @@ public abstract class BrokerCommand extends BaseCommand {
     }
     return switch (route()) {
       case Route.Home(String queue, String tenant) -> List.of(cells.cellOf(queue, tenant));
-      case Route.Scope.ALL, Route.Scope.FIRST_SUCCESS -> cells.names();
+      case Route.Scope.ALL, Route.Scope.FIRST_SUCCESS, Route.Scope.TOGETHER -> cells.names();
       case Route.Scope.CONSUMED -> cells.consumed();
       case Route.Scope.CHOSEN ->
           throw new IllegalArgumentException(
@@ -109,6 +109,9 @@ public abstract class BrokerCommand extends BaseCommand {
         try {
           sessions.add(connect(cell, client));
         } catch (CommandFailure failure) {
+          if (route() == Route.Scope.TOGETHER) {
+            throw failure;
+          }
           note("Warning: continuing without cell " + cell + ": " + failure.getMessage());
           unreachable.add(
               new CommandFailure("cell " + cell + " was skipped: " + failure.getMessage()));

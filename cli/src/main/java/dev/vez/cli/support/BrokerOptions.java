@@ -9,6 +9,7 @@ import dev.vez.client.VezClient;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -26,6 +27,11 @@ public final class BrokerOptions {
 
   private static final String DEFAULT_ADDRESS = "http://localhost:5555";
   private static final Pattern ONLY_DIGITS = Pattern.compile("[0-9]+");
+
+  private static final Duration RETRY_TIMEOUT = Duration.ofSeconds(10);
+
+  /** The broker remembers the key of a safe retry no longer. */
+  private static final Duration REQUEST_TIMEOUT_MAX = Duration.ofHours(1);
 
   /** Sorts these options after the command's own options in the help. */
   private static final int LAST = 100;
@@ -50,6 +56,7 @@ public final class BrokerOptions {
   private final Map<String, String> given = new HashMap<>();
   private OutputFormat format = OutputFormat.TABLE;
   private @Nullable String cell;
+  private @Nullable Duration requestTimeout;
 
   /**
    * @param environment environment variables, for missing options
@@ -168,6 +175,21 @@ public final class BrokerOptions {
     cell = value == null ? cell : value;
   }
 
+  @Option(
+      names = "--request-timeout",
+      order = LAST + 10,
+      paramLabel = "DURATION",
+      converter = DurationConverter.class,
+      description = "How long to wait for the connection and for each answer (default: 30s).")
+  void setRequestTimeout(@Nullable Duration value) {
+    requestTimeout = value == null ? requestTimeout : value;
+  }
+
+  /** For how long calls are repeated after temporary failures. Short by default: a user waits. */
+  Duration retryTimeout() {
+    return Objects.requireNonNullElse(requestTimeout, RETRY_TIMEOUT);
+  }
+
   /** The cell that the user has chosen; null for none. */
   @Nullable String cell() {
     return cell;
@@ -195,6 +217,9 @@ public final class BrokerOptions {
     if (!given.containsKey(ADDRESS) || given.containsKey(API_KEY)) {
       throw new IllegalArgumentException(
           "A context requires --addr and cannot store --api-key; use --api-key-file");
+    }
+    if (requestTimeout != null) {
+      throw new IllegalArgumentException("A context cannot store --request-timeout");
     }
     if (cell != null) {
       throw new IllegalArgumentException(
@@ -241,7 +266,12 @@ public final class BrokerOptions {
    */
   ClientOptions client() {
     Map<String, String> options = withDefaults();
-    ClientOptions client = ClientOptions.DEFAULT;
+    Duration timeout = Objects.requireNonNullElse(requestTimeout, ClientOptions.DEFAULT.timeout());
+    if (timeout.isZero() || timeout.compareTo(REQUEST_TIMEOUT_MAX) > 0) {
+      throw new IllegalArgumentException("--request-timeout must be between 1ms and 1h");
+    }
+    ClientOptions client =
+        new ClientOptions(timeout, timeout, ClientOptions.DEFAULT.maxMessageBytes());
     if (isEncrypted(options)) {
       Path trusted = path(options, options.containsKey(CA) ? CA : DEFAULT_CA);
       client =

@@ -12,22 +12,29 @@ import dev.vez.protos.vez.v1.GetVersionRequest;
 import dev.vez.protos.vez.v1.ListGroupsRequest;
 import dev.vez.protos.vez.v1.ListGroupsResponse;
 import dev.vez.protos.vez.v1.ListQueuesRequest;
+import dev.vez.protos.vez.v1.PeekMessagesRequest;
+import dev.vez.protos.vez.v1.PeekMessagesResponse;
+import dev.vez.protos.vez.v1.PeekedMessage;
 import dev.vez.protos.vez.v1.Version;
 import dev.vez.protos.vez.v1.VezAdminGrpc;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.MethodDescriptor;
+import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.ClientCalls;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 import java.util.logging.Level;
 import java.util.logging.Logger;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * A connection to the broker for the duration of one command. Converts errors to messages for
@@ -35,7 +42,8 @@ import java.util.stream.Collectors;
  */
 public final class BrokerSession implements AutoCloseable {
 
-  public static final Duration SEND_TIMEOUT = Duration.ofSeconds(10);
+  private static final int PAGE_MAX = 100;
+  private static final String WAIT_LONGER = "To wait longer, use --request-timeout";
 
   /** The address of the broker, or of several nodes, for error messages. */
   private final String place;
@@ -45,10 +53,15 @@ public final class BrokerSession implements AutoCloseable {
 
   private final VezClient client;
   private final Duration timeout;
+  private final Duration retryTimeout;
+  private final String cell;
 
-  private BrokerSession(String place, String context, VezClient client, Duration timeout) {
+  private BrokerSession(
+      String cell, String place, BrokerOptions options, VezClient client, Duration timeout) {
+    this.cell = cell;
+    this.retryTimeout = options.retryTimeout();
     this.timeout = timeout;
-    this.context = context;
+    this.context = options.context();
     this.place = place;
     this.client = client;
   }
@@ -56,8 +69,8 @@ public final class BrokerSession implements AutoCloseable {
   /**
    * Connects to the broker.
    *
-   * @throws CommandFailure if no broker answers within 5 seconds, the broker has another protocol,
-   *     or a file cannot be read
+   * @throws CommandFailure if no broker answers in time, the broker has another protocol, or a file
+   *     cannot be read
    * @throws IllegalArgumentException if an option is invalid
    */
   static BrokerSession open(BrokerOptions options, String cell, ClientOptions client) {
@@ -66,8 +79,9 @@ public final class BrokerSession implements AutoCloseable {
     List<BrokerAddress> addresses = options.addresses(cell);
     BrokerSession session =
         new BrokerSession(
+            cell,
             addresses.stream().map(BrokerAddress::toString).collect(Collectors.joining(",")),
-            options.context(),
+            options,
             client(addresses, client),
             client.timeout());
     try {
@@ -88,8 +102,22 @@ public final class BrokerSession implements AutoCloseable {
     }
   }
 
-  /** Connects. If that fails, makes a call, because gRPC reports the cause only to calls. */
+  /** Waits for a silent broker, which may only be overloaded. Other failures end the command. */
   private void connect() {
+    long start = System.nanoTime();
+    while (!tryToConnect()) {
+      if (System.nanoTime() - start >= timeout.toNanos()) {
+        throw new CommandFailure(
+            "cannot connect to the broker at %s: no answer within %s. It may be overloaded, or the address may be wrong. %s"
+                .formatted(place, DurationConverter.text(timeout), WAIT_LONGER),
+            VezException.of(Status.DEADLINE_EXCEEDED.asRuntimeException()));
+      }
+      Polling.pause();
+    }
+  }
+
+  /** After a failure, makes a call, because gRPC reports the cause only to calls. */
+  private boolean tryToConnect() {
     try {
       client
           .connect()
@@ -102,8 +130,12 @@ public final class BrokerSession implements AutoCloseable {
                       .thenApply(_ -> null))
           .toCompletableFuture()
           .join();
+      return true;
     } catch (CompletionException failure) {
       Throwable cause = failure.getCause() == null ? failure : failure.getCause();
+      if (ConnectionAdvice.isSilence(cause)) {
+        return false;
+      }
       throw new CommandFailure(ConnectionAdvice.of(place, cause), cause);
     }
   }
@@ -143,7 +175,17 @@ public final class BrokerSession implements AutoCloseable {
 
   /** Creates a producer with a short timeout, because a user is waiting. */
   public Producer producer() {
-    return client.producer(ProducerOptions.DEFAULT.withTimeout(SEND_TIMEOUT));
+    return client.producer(ProducerOptions.DEFAULT.withTimeout(retryTimeout));
+  }
+
+  /** For how long calls are repeated after temporary failures. */
+  public Duration retryTimeout() {
+    return retryTimeout;
+  }
+
+  /** The name of the cell; empty if the address names no cells. */
+  public String cell() {
+    return cell;
   }
 
   /** The address of the broker, or the addresses of several nodes, for display. */
@@ -162,11 +204,11 @@ public final class BrokerSession implements AutoCloseable {
 
   /**
    * Makes a call that may be executed twice. After a temporary failure, repeats the call until
-   * {@link #SEND_TIMEOUT} has passed on the wall clock, which also advances while the machine is
+   * {@link #retryTimeout} has passed on the wall clock, which also advances while the machine is
    * suspended.
    */
   public <Q, R> R callRepeatable(MethodDescriptor<Q, R> method, Q request) {
-    Instant end = Instant.now().plus(SEND_TIMEOUT);
+    Instant end = Instant.now().plus(retryTimeout);
     while (true) {
       try {
         return call(method, request);
@@ -182,6 +224,23 @@ public final class BrokerSession implements AutoCloseable {
   /** Returns the Raft groups other than {@code default}. */
   public ListGroupsResponse groups() {
     return call(VezAdminGrpc.getListGroupsMethod(), ListGroupsRequest.getDefaultInstance());
+  }
+
+  /** Returns all matching messages. Reads each page when it is needed. */
+  public Stream<PeekedMessage> peek(PeekMessagesRequest.Builder request) {
+    Function<String, PeekMessagesResponse> read =
+        token ->
+            callRepeatable(
+                VezAdminGrpc.getPeekMessagesMethod(),
+                request.setLimit(PAGE_MAX).setPageToken(token).build());
+    return Stream.iterate(
+            Optional.of(read.apply("")),
+            Optional::isPresent,
+            page ->
+                page.map(PeekMessagesResponse::getNextPageToken)
+                    .filter(token -> !token.isEmpty())
+                    .map(read))
+        .flatMap(page -> page.orElseThrow().getMessagesList().stream());
   }
 
   /** Makes a call that may take long, such as a purge of many messages. */
@@ -229,7 +288,10 @@ public final class BrokerSession implements AutoCloseable {
     }
     return switch (failure.code()) {
       case DEADLINE_EXCEEDED ->
-          "the broker at " + place + " did not answer in time; the call may still take effect";
+          "the broker at "
+              + place
+              + " did not answer in time; the call may still take effect. "
+              + WAIT_LONGER;
       case UNIMPLEMENTED ->
           "the broker at "
               + place

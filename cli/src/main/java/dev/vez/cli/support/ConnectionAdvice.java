@@ -1,6 +1,7 @@
 package dev.vez.cli.support;
 
 import dev.vez.app.tls.TrustManagers;
+import dev.vez.client.VezException;
 import java.net.ConnectException;
 import java.net.UnknownHostException;
 import java.security.cert.CertificateExpiredException;
@@ -38,6 +39,13 @@ final class ConnectionAdvice {
           + "; start one with \"vez server\", or specify its address with --addr";
     }
     return "cannot connect to the broker at " + place + ": " + explain(place, reason);
+  }
+
+  /** Whether the attempt to connect has only timed out. */
+  static boolean isSilence(Throwable failure) {
+    return failure instanceof VezException known
+        && (known.code() == VezException.Code.DEADLINE_EXCEEDED
+            || String.valueOf(known.getMessage()).contains("no node is responding"));
   }
 
   private static String explain(String place, Throwable reason) {

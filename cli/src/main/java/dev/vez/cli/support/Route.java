@@ -14,7 +14,9 @@ public sealed interface Route {
     /** The command tries each cell in turn until it succeeds. */
     FIRST_SUCCESS,
     /** The command runs once, with a session for each cell from which workers consume. */
-    CONSUMED
+    CONSUMED,
+    /** The command runs once, with a session for every cell. */
+    TOGETHER
   }
 
   /** The cell of a tenant, or of the queue if the tenant is empty. */

@@ -57,6 +57,25 @@ final class CellCommandsIT {
   }
 
   @Test
+  void shouldPinOnlyTenantsThatWouldLoseTheirSchedules() {
+    vez("queue create planned");
+    // Both tenants are in b, and a third cell takes initech.
+    vez("publish planned p --tenant acme --unique-key n --every 1h");
+    vez("publish planned p --tenant initech --unique-key n --every 1h");
+    String next = address + ";c=127.0.0.1:1";
+
+    assertThat(vez("pins " + next)).isEqualTo(next + ";pin:initech=b\n");
+    assertThat(run(next, "pins " + next).code()).as("while a cell is down").isOne();
+
+    vez("--cell a publish planned copy --tenant acme --unique-key n --every 1h");
+    Invocation split = run(address, "pins " + address);
+    assertThat(split.out()).isEmpty();
+    assertThat(split.err())
+        .contains("acme belongs to b, but is in [a, b]")
+        .doesNotContain("initech");
+  }
+
+  @Test
   void shouldFindAMessageInAnyCell() {
     vez("queue create found");
     String id = vez("publish found text --tenant bob").strip();

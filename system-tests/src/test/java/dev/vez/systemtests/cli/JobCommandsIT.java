@@ -5,11 +5,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.vez.app.server.TestConfig;
 import dev.vez.app.server.VezServer;
 import dev.vez.cli.Invocation;
+import dev.vez.client.BrokerAddress;
+import dev.vez.client.RetryAfter;
+import dev.vez.client.VezClient;
 import dev.vez.ports.runtime.Conditions;
 import java.io.StringWriter;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -110,6 +115,71 @@ final class JobCommandsIT {
     assertThat(output("consume rows --count 2 --timeout 1m"))
         .containsSubsequence("first", "second");
     assertThat(exitCode.join()).isZero();
+  }
+
+  @Test
+  void shouldRetrySkipAndRedriveTheMessageThatBlocksALane() {
+    output("queue create hooks --keep-order");
+    String first = output("publish hooks first --tenant acme --lane one");
+    output("publish hooks second --tenant acme --lane one");
+    assertThat(error("lane skip hooks acme one")).contains("no failed message");
+
+    failForAnHour("hooks");
+    assertThat(output("retry hooks --tenant acme --lane two")).startsWith("Retried 0 jobs");
+    assertThat(output("retry hooks --tenant acme --lane one")).startsWith("Retried 1 job");
+    failForAnHour("hooks");
+    assertThat(output("lane skip hooks acme one")).contains(first);
+    assertThat(output("consume hooks --count 1 --timeout 1m")).contains("second");
+
+    assertThat(output("queue purge hooks.dlq --error other --yes")).startsWith("Deleted 0");
+    assertThat(output("redrive hooks.dlq --tenant acme --lane two")).contains(" 0 messages");
+    assertThat(output("redrive hooks.dlq --tenant acme --lane one")).contains(" 1 message");
+    output("message dead-letter hooks " + first);
+    assertThat(output("queue peek hooks.dlq")).contains(first);
+  }
+
+  private void failForAnHour(String queue) {
+    AtomicBoolean hasStarted = new AtomicBoolean();
+    try (VezClient client = VezClient.of(new BrokerAddress("127.0.0.1", server.port()))) {
+      client.consume(
+          queue,
+          1,
+          _ -> {
+            hasStarted.set(true);
+            throw new RetryAfter(Duration.ofHours(1));
+          });
+      Conditions.await(hasStarted::get);
+    }
+  }
+
+  @Test
+  void shouldRepairABatchByItsKey() {
+    output("queue create rows");
+    String open = "batch open jobs done --unique-key import --tenant acme";
+    String member = output("batch add " + output(open) + " rows row --tenant acme");
+    assertThat(output("batch members jobs import --tenant acme"))
+        .containsSubsequence(member, "rows", "pending", "Found 1 of 1");
+    output("batch delete jobs import --tenant acme --yes");
+
+    output("batch add " + output(open) + " rows row --tenant acme");
+    output("queue delete rows --yes");
+    output("batch close jobs import --tenant acme");
+    assertThat(output("lookup jobs import --tenant acme")).contains("a closed batch");
+    assertThat(output("batch members jobs import --tenant acme")).contains("0 of 1", "deleted");
+    output("batch release jobs import --tenant acme");
+    assertThat(output("consume jobs --count 1 --timeout 1m")).contains("done");
+  }
+
+  @Test
+  void shouldPauseRunAndResumeASchedule() {
+    output("publish jobs report --unique-key nightly --every 1d --tenant acme");
+    output("schedule pause jobs nightly --tenant acme");
+    assertThat(output("schedule list jobs"))
+        .containsSubsequence("nightly", "acme", "every 1d", "paused");
+    output("schedule run jobs nightly --tenant acme");
+    assertThat(output("consume jobs --count 1 --timeout 1m")).contains("report");
+    output("schedule resume jobs nightly --tenant acme");
+    assertThat(output("schedule list jobs")).contains("nightly").doesNotContain("paused");
   }
 
   private String output(String line) {
