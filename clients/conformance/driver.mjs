@@ -95,6 +95,7 @@ const work = async (job, name, details) => {
     lane: job.lane ?? '',
     progress: job.progress ?? '',
     counts: textOf(job.counts),
+    run: job.schedule ? `${job.schedule} ${Math.floor(job.plannedAt / 1_000)}` : '',
   };
   say({ started: name, attempts, last_attempt: job.isLastAttempt, tenant, trace: trace.traceparent ?? '', ...known });
   addEffects(job, name);
@@ -226,7 +227,20 @@ const COMMANDS = {
   },
   cancel: async (command) => ({ cancelled: await client.cancel(...targetOf(command)) }),
   cancel_all: async ({ queue, tenant }) => ({ cancelled_all: await client.cancelAll(queue, tenant) }),
-  stop_job: ({ queue, id, drop }) => client.stopJob(queue, id, { drop }).then(() => ({ stopping: id })),
+  stop_job: async ({ queue, id, drop }) => {
+    await client.admin.inCellOf(queue).stopJob({ queue, messageId: id, drop });
+    return { stopping: id };
+  },
+  declare_schedules: async ({ queue, members }) => {
+    const schedules = members.map((each) => new Message(each.queue, each.payload, optionsOf(each.headers)));
+    await client.declareSchedules(queue, schedules);
+    return { declared: queue };
+  },
+  retry: ({ queue, tenant }) => client.admin.retryMessages({ queue, tenant }),
+  list_schedules: async ({ queue, tenant }) => {
+    const { messages } = await client.admin.peekMessages({ queue, tenant, state: 'MESSAGE_STATE_RECURRING' });
+    return { schedules: messages.map(({ uniqueKey }) => uniqueKey) };
+  },
   publish: async (command) => {
     const trace = propagation.extract(ROOT_CONTEXT, { traceparent: command.headers.trace });
     const results = await context.with(trace, () => publish(command));

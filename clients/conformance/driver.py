@@ -101,6 +101,7 @@ def work(job, name, **details):
         started += 1
     event = {"started": name, "attempts": job.attempts, "last_attempt": job.is_last_attempt, "tenant": job.tenant}
     event.update(details, type=job.type, unique_key=job.unique_key)
+    event.update(run=f"{job.schedule} {int(job.planned_at.timestamp())}" if job.planned_at else "")
     event.update(lane=job.lane, progress=job.progress or "", counts=text_of(job.counts))
     if propagate:
         trace = {}
@@ -238,8 +239,16 @@ def execute(command):
         say(cancelled=client.cancel(*target, tenant=command.get("tenant", "")))
     elif action == "cancel_all":
         say(cancelled_all=client.cancel_all(queue, command["tenant"]))
+    elif action == "declare_schedules":
+        client.declare_schedules(queue, map(message_of, command["members"]))
+        say(declared=queue)
+    elif action == "retry":
+        say(retried=client.admin.retry_messages(queue=queue, tenant=command["tenant"]).retried)
+    elif action == "list_schedules":
+        page = client.admin.peek_messages(queue=queue, tenant=command["tenant"], state="MESSAGE_STATE_RECURRING")
+        say(schedules=[each.unique_key for each in page.messages])
     elif action == "stop_job":
-        client.stop_job(queue, command["id"], drop=command["drop"])
+        client.admin.in_cell_of(queue).stop_job(queue=queue, message_id=command["id"], drop=command["drop"])
         say(stopping=command["id"])
     else:
         results = publish(queue, command["how"], command["headers"], command["payloads"])

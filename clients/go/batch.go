@@ -4,7 +4,7 @@ import (
 	"context"
 	"sync"
 
-	"example.com/vez/internal/proto"
+	proto "example.com/vez/vezpb"
 )
 
 // Each batch has its own buffer. In the publisher's, members that wait for room in a backlog would block other messages.

@@ -13,6 +13,7 @@ import (
 	"google.golang.org/grpc/codes"
 
 	"example.com/vez"
+	"example.com/vez/vezpb"
 	"example.com/vez/veztest"
 )
 
@@ -102,8 +103,13 @@ func TestTwoCells(t *testing.T) {
 		if next(t, started) == next(t, started) {
 			t.Error("Expected a job from each cell")
 		}
-		must(t, client.StopJob(background, queue, published[2].ID, true))
-		err = client.StopJob(background, queue, published[1].ID, true)
+		request := &vezpb.StopJobRequest{Queue: queue, MessageId: published[2].ID, Drop: true}
+		if _, err = client.Admin().StopJob(background, request); err == nil || !strings.Contains(err.Error(), "InCell") {
+			t.Errorf("Got %v", err)
+		}
+		_, err = client.Admin().InCellOf(published[2].Tenant).StopJob(background, request)
+		must(t, err)
+		_, err = client.Admin().InCell("a").StopJob(background, request)
 		if failure := (*vez.Error)(nil); !errors.As(err, &failure) || failure.Reason != "LEASE_NOT_FOUND" {
 			t.Errorf("Got %v", err)
 		}

@@ -15,7 +15,7 @@ import (
 
 	protobuf "google.golang.org/protobuf/proto"
 
-	"example.com/vez/internal/proto"
+	proto "example.com/vez/vezpb"
 )
 
 // Options configure a client. The zero value takes its settings from the environment variables VEZ_ADDR, VEZ_API_KEY and
@@ -314,32 +314,6 @@ func (c *Client) CancelAll(ctx context.Context, queue, tenant string) (int, erro
 		return err
 	})
 	return int(cancelled.Load()), firstError(errs...)
-}
-
-// StopJob signals the job with the given message ID to stop. This is a failed attempt, unless drop discards the message. If the
-// job is not running, the Error has the reason LEASE_NOT_FOUND. It requires admin permission for the queue. After a
-// broken connection, the reason is OUTCOME_UNKNOWN: the client does not repeat the call, which could stop the next attempt.
-func (c *Client) StopJob(ctx context.Context, queue, id string, drop bool) error {
-	ctx, cancel := context.WithCancel(ctx)
-	defer cancel()
-	errs := inParallel(c.cells.all, func(_ int, cell *cell) error { // The ID does not identify which cell has the job.
-		err := c.call(ctx, cell, "VezService/StopJob", &proto.StopJobRequest{Queue: queue, MessageId: id, Drop: drop},
-			&proto.StopJobResponse{}, func(e *Error) bool { return e.Retryable() && e.Reason != "" })
-		if err == nil {
-			cancel()
-		}
-		return err
-	})
-	err := errs[0]
-	for _, each := range errs[1:] {
-		if failure, ok := err.(*Error); each == nil || ok && failure.Reason == "LEASE_NOT_FOUND" {
-			err = each
-		}
-	}
-	if failure, ok := err.(*Error); ok && failure.Retryable() && failure.Reason == "" {
-		return unknown(failure.message)
-	}
-	return err
 }
 
 // Close waits until every message that was sent has succeeded or failed, and closes the connections. Calls of Consume

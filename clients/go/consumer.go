@@ -10,7 +10,7 @@ import (
 	"google.golang.org/grpc/codes"
 	protobuf "google.golang.org/protobuf/proto"
 
-	"example.com/vez/internal/proto"
+	proto "example.com/vez/vezpb"
 )
 
 const (

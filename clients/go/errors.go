@@ -11,7 +11,7 @@ import (
 	"google.golang.org/grpc/status"
 	"google.golang.org/protobuf/reflect/protoreflect"
 
-	"example.com/vez/internal/proto"
+	proto "example.com/vez/vezpb"
 )
 
 const (

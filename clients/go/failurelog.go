@@ -6,7 +6,7 @@ import (
 	"sync"
 	"time"
 
-	"example.com/vez/internal/proto"
+	proto "example.com/vez/vezpb"
 )
 
 const warningInterval = 10 * time.Second

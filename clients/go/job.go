@@ -8,7 +8,7 @@ import (
 	"strings"
 	"time"
 
-	"example.com/vez/internal/proto"
+	proto "example.com/vez/vezpb"
 )
 
 const (
@@ -72,6 +72,11 @@ type Job struct {
 	// PublishedAt is when the broker accepted the message.
 	PublishedAt time.Time
 
+	// For a run of a schedule, Schedule is its unique key, and PlannedAt the time for which the run was planned. Otherwise,
+	// both are zero.
+	Schedule  string
+	PlannedAt time.Time
+
 	// Used contains the amounts that the work has used, by shared limit, such as the tokens of a language model. Fill it in
 	// before the handler returns. The broker then corrects its limits by the difference to the estimated amounts. At most
 	// 100 limits, with amounts up to 1,000,000,000. An invalid report is logged and not sent.
@@ -89,7 +94,11 @@ func NewJob(message Message) (*Job, error) {
 	if err != nil {
 		return nil, err
 	}
-	return delivered(message.queue, "default", "", encoded), nil
+	job := delivered(message.queue, "default", "", encoded)
+	if encoded.Repeat != nil {
+		job.Schedule, job.PlannedAt = encoded.UniqueKey, job.PublishedAt
+	}
+	return job, nil
 }
 
 // delivered returns the job of a message, which may override the given tenant and lane.
@@ -131,6 +140,8 @@ func jobOf(delivery *proto.Delivery, task *task, routing *routing) *Job {
 		UniqueKey:     delivery.UniqueKey,
 		Lane:          message.Metadata.GetLane(),
 		Counts:        countsOf(delivery.Counts),
+		Schedule:      delivery.Run.GetSchedule(),
+		PlannedAt:     timeOf(delivery.Run.GetPlannedMs()),
 		Payload:       message.Payload,
 		Headers:       headers,
 		Attempts:      int(message.Metadata.GetAttempts()),

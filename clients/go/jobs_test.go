@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"example.com/vez"
+	"example.com/vez/vezpb"
 	"example.com/vez/veztest"
 )
 
@@ -140,12 +141,23 @@ func TestStopJobIsNotRepeatedAfterABrokenConnection(t *testing.T) {
 	next(t, events)
 	proxy.isSilent.Store(true)
 	stopped := make(chan error, 1)
-	go func() { stopped <- client.StopJob(background, queue, id, false) }()
+	go func() {
+		_, err := client.Admin().StopJob(background, &vezpb.StopJobRequest{Queue: queue, MessageId: id})
+		stopped <- err
+	}()
 	next(t, events)
 	proxy.reset()
 	proxy.isSilent.Store(false)
 	if failure := (*vez.Error)(nil); !errors.As(next(t, stopped), &failure) || failure.Reason != "OUTCOME_UNKNOWN" {
 		t.Errorf("Got %v", failure)
+	}
+}
+
+func TestAdminChangeFailsOverFromANodeThatIsDown(t *testing.T) {
+	request := &vezpb.PurgeMessagesRequest{Queue: newQueue(t)}
+	for range 10 { // The first node is random.
+		_, err := newClient(t, vez.Options{Address: broker.Address + ",127.0.0.1:1"}).Admin().PurgeMessages(background, request)
+		must(t, err)
 	}
 }
 

@@ -11,7 +11,7 @@ import (
 	"time"
 	"unicode/utf8"
 
-	"example.com/vez/internal/proto"
+	proto "example.com/vez/vezpb"
 )
 
 const (

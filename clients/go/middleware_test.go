@@ -10,7 +10,7 @@ import (
 	protobuf "google.golang.org/protobuf/proto"
 
 	"example.com/vez"
-	"example.com/vez/internal/proto"
+	proto "example.com/vez/vezpb"
 )
 
 type proceed = func(context.Context) error

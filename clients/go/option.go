@@ -5,7 +5,7 @@ import (
 	"time"
 	"unicode"
 
-	"example.com/vez/internal/proto"
+	proto "example.com/vez/vezpb"
 )
 
 // Option is a property of a message, such as Tenant or Delay. All strings must be valid UTF-8. An invalid value makes the

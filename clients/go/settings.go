@@ -8,7 +8,7 @@ import (
 
 	protobuf "google.golang.org/protobuf/proto"
 
-	"example.com/vez/internal/proto"
+	proto "example.com/vez/vezpb"
 )
 
 // Settings are the settings of a queue. A field with its zero value is not declared, so its default applies. Fields for
@@ -214,7 +214,7 @@ func (c *Client) declare(ctx context.Context, target *proto.Target, settings *pr
 	} else if target.Tenant != nil {
 		subject += ", tenant " + *target.Tenant
 	}
-	errs := inParallel(c.cells.all, func(_ int, cell *cell) error {
+	return c.declareInAll(func(_ int, cell *cell) error {
 		view := &proto.SettingsView{}
 		err := c.call(ctx, cell, "VezAdmin/Declare", &proto.DeclareRequest{Target: target, Settings: settings}, view, isHarmless)
 		if len(view.Hidden) > 0 && settings != nil {
@@ -222,6 +222,10 @@ func (c *Client) declare(ctx context.Context, target *proto.Target, settings *pr
 		}
 		return err
 	})
+}
+
+func (c *Client) declareInAll(declare func(index int, cell *cell) error) error {
+	errs := inParallel(c.cells.all, declare)
 	failure, ok := firstError(errs...).(*Error)
 	if !ok || len(errs) == 1 {
 		return firstError(errs...)

@@ -6,7 +6,7 @@ import (
 	"strings"
 	"time"
 
-	"example.com/vez/internal/proto"
+	proto "example.com/vez/vezpb"
 )
 
 // The broker waits at most this long for a job to end.
@@ -65,6 +65,7 @@ type Status struct {
 	Cron, Zone       string
 	NextRun, LastRun time.Time
 	SkippedRuns      int
+	IsPaused         bool
 }
 
 // Lookup returns the state of the newest message with the handle's key. It waits up to wait for the job to end, and then
@@ -117,6 +118,7 @@ func statusOf(response *proto.LookupResponse) Status {
 		NextRun:     timeOf(response.NextRunMs),
 		LastRun:     timeOf(response.LastRunMs),
 		SkippedRuns: int(response.SkippedRuns),
+		IsPaused:    response.Paused,
 	}
 }
 

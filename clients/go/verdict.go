@@ -7,7 +7,7 @@ import (
 	"strings"
 	"time"
 
-	"example.com/vez/internal/proto"
+	proto "example.com/vez/vezpb"
 )
 
 const verdictTimeMax = 7 * 24 * time.Hour

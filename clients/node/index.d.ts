@@ -1,6 +1,22 @@
 /// <reference types="node" />
 
 import type { Writable } from 'node:stream';
+import type * as admin from './admin';
+
+/** The requests and responses of `client.admin`. */
+export type { admin };
+
+/**
+ * The calls of `VezAdmin`; see docs/managing-jobs.md. An unknown field is a TypeError. A change is never executed twice:
+ * after a broken connection, the VezError has the reason `OUTCOME_UNKNOWN`.
+ */
+export interface Admin extends admin.AdminCalls {
+  /** Returns the calls for one cell. By default, the request's `tenant` chooses the cell. */
+  inCell(name: string): Admin;
+
+  /** Returns the calls for the cell of a tenant, or of a queue without tenants. It does not filter by tenant. */
+  inCellOf(tenantOrQueue: string): Admin;
+}
 
 /** The options of a message. All strings must be valid Unicode, without unpaired surrogates. */
 export interface MessageOptions {
@@ -156,6 +172,7 @@ export interface Status<Result = unknown, Progress = unknown> {
   nextRun?: Date;
   lastRun?: Date;
   skippedRuns: number;
+  isPaused: boolean;
 }
 
 /** A payload with its queue and options. It is immutable, and can be published any number of times. */
@@ -403,6 +420,10 @@ export interface Job<T = unknown> {
 
   /** Whether the message becomes a dead letter if this attempt fails. */
   isLastAttempt: boolean;
+
+  /** For a run of a schedule: its unique key, and the time for which the run was planned. */
+  schedule?: string;
+  plannedAt?: Date;
 
   /** When the broker accepted the message. */
   publishedAt: Date;
@@ -677,11 +698,14 @@ export class Client {
   cancelAll(queue: string, tenant: string): Promise<number>;
 
   /**
-   * Signals the job with the given message ID to stop. This is a failed attempt, unless `drop` discards the message. If
-   * the job is not running, the VezError has the reason `LEASE_NOT_FOUND`. Requires admin permission for the queue.
-   * After a broken connection, the reason is `OUTCOME_UNKNOWN`: a repetition could stop the next attempt.
+   * Declares the schedules of an existing queue as a set: up to 1,000 messages with `cron` or `everyMs`. Schedules of
+   * the previous declaration end unless they are in this one. Those from `publish` are not affected. Requires admin
+   * permission for the queue.
    */
-  stopJob(queue: string, id: string, options?: { drop?: boolean }): Promise<void>;
+  declareSchedules(queue: string, schedules: readonly Message[]): Promise<void>;
+
+  /** The calls that list, retry, redrive and stop jobs, with this client's API key, timeout and failover. */
+  readonly admin: Admin;
 
   /**
    * Returns a stream in object mode for `Message`s. It takes them only as fast as the broker accepts

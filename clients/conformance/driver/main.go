@@ -19,6 +19,7 @@ import (
 	"time"
 
 	"example.com/vez"
+	"example.com/vez/vezpb"
 )
 
 type command struct {
@@ -184,10 +185,14 @@ func handleUntyped(ctx context.Context, job *vez.Job) (any, error) {
 
 func handle(ctx context.Context, job *vez.Job, name, invoice string) error {
 	atomic.AddInt32(&started, 1)
+	run := ""
+	if job.Schedule != "" {
+		run = fmt.Sprint(job.Schedule, " ", job.PlannedAt.Unix())
+	}
 	say(event{
 		"started": name, "attempts": job.Attempts, "last_attempt": job.IsLastAttempt, "tenant": job.Tenant,
 		"trace": ctx.Value(traceKey{}), "unique_key": job.UniqueKey, "lane": job.Lane, "progress": decoded(job.Progress()),
-		"counts": textOf(job.Counts), "type": job.Type, "invoice": invoice,
+		"counts": textOf(job.Counts), "type": job.Type, "invoice": invoice, "run": run,
 	})
 	addEffects(job, name)
 	for int(atomic.LoadInt32(&started)) < number(job.Headers["together"]) {
@@ -401,7 +406,27 @@ func execute(ctx context.Context, client *vez.Client, order command) (event, err
 		count, err := client.CancelAll(ctx, order.Queue, order.Tenant)
 		return event{"cancelled_all": count}, err
 	case "stop_job":
-		return event{"stopping": order.ID}, client.StopJob(ctx, order.Queue, order.ID, order.Drop)
+		request := &vezpb.StopJobRequest{Queue: order.Queue, MessageId: order.ID, Drop: order.Drop}
+		_, err := client.Admin().InCellOf(order.Queue).StopJob(ctx, request)
+		return event{"stopping": order.ID}, err
+	case "declare_schedules":
+		var schedules []vez.Message
+		for _, each := range order.Members {
+			schedules = append(schedules, vez.NewMessage(each.Queue, each.Payload, optionsOf(each.Headers)...))
+		}
+		return event{"declared": order.Queue}, client.DeclareSchedules(ctx, order.Queue, schedules)
+	case "retry":
+		response, err := client.Admin().RetryMessages(ctx, &vezpb.RetryMessagesRequest{Queue: order.Queue, Tenant: &order.Tenant})
+		return event{"retried": response.Retried}, err
+	case "list_schedules":
+		page, err := client.Admin().PeekMessages(ctx, &vezpb.PeekMessagesRequest{
+			Queue: order.Queue, Tenant: &order.Tenant, State: vezpb.MessageState_MESSAGE_STATE_RECURRING,
+		})
+		keys := []string{}
+		for _, each := range page.Messages {
+			keys = append(keys, each.UniqueKey)
+		}
+		return event{"schedules": keys}, err
 	}
 	all, err := publish(ctx, client, order)
 	if err != nil {

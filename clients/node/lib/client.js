@@ -4,11 +4,12 @@ const { hostname } = require('node:os');
 const { Writable } = require('node:stream');
 const { setTimeout: sleep } = require('node:timers/promises');
 const { version } = require('../package.json');
+const { adminOf } = require('./admin.js');
 const { runBatch } = require('./batch.js');
 const { Cells } = require('./cells.js');
 const { Nodes } = require('./connection.js');
 const { Consumer, combine, handle, unlessCalledByJob } = require('./consumer.js');
-const { OUTCOME_UNKNOWN, VezError, invalidResponse, isHarmless, warnerOf } = require('./errors.js');
+const { VezError, invalidResponse, isHarmless, warnerOf } = require('./errors.js');
 const { fromJson } = require('./job.js');
 const { addHeaders, encode, encodeFollowUp, messageOf, outboxRow } = require('./message.js');
 const { checkMiddleware, withMiddleware } = require('./middleware.js');
@@ -89,6 +90,7 @@ const statusOf = (response) => ({
   nextRun: response.nextRunMs ? new Date(response.nextRunMs) : undefined,
   lastRun: response.lastRunMs ? new Date(response.lastRunMs) : undefined,
   skippedRuns: response.skippedRuns,
+  isPaused: response.paused,
 });
 
 /** Publishes each message as soon as it is written. The stream buffers only the result promises. */
@@ -120,6 +122,7 @@ class MessageStream extends Writable {
 
 class Client {
   #cells;
+  #admin;
   #middleware;
   #headers;
   #shutdownTimeoutMs;
@@ -186,16 +189,35 @@ class Client {
     await this.#declare(subject, { limit }, settingsOf.limit(settings));
   }
 
-  async #declare(subject, target, settings) {
+  async declareSchedules(queue, schedules, ...rest) {
+    validate.noMore('declareSchedules(queue, schedules)', rest);
+    validate.queue(queue);
+    if (!Array.isArray(schedules)) {
+      validate.fail('schedules', 'an array of Messages', schedules);
+    }
+    const parts = new Map(this.#cells.all.map((cell) => [cell, { queue, schedules: [] }]));
+    for (const [index, message] of schedules.entries()) {
+      const encoded = encode(message);
+      if (message.queue !== queue || !encoded.repeat) {
+        throw new TypeError(`schedules[${index}] must be a message for queue ${queue} with cron or everyMs`);
+      }
+      parts.get(this.#cells.of(queue, encoded.tenant)).schedules.push(encoded);
+    }
+    await this.#declareInAll((cell) => cell.publisher.call('VezAdmin/DeclareSchedules', parts.get(cell), isHarmless));
+  }
+
+  #declare(subject, target, settings) {
+    return this.#declareInAll(async ({ publisher, warn }) => {
+      const { hidden } = await publisher.call('VezAdmin/Declare', { target, settings }, isHarmless);
+      if (settings && hidden.length > 0) {
+        warn(`${subject}: an operator has overridden ${hidden.join(', ')}, so the declared value does not apply`);
+      }
+    });
+  }
+
+  async #declareInAll(declare) {
     const { all } = this.#cells;
-    const outcomes = await Promise.allSettled(
-      all.map(async ({ publisher, warn }) => {
-        const { hidden } = await publisher.call('VezAdmin/Declare', { target, settings }, isHarmless);
-        if (settings && hidden.length > 0) {
-          warn(`${subject}: an operator has overridden ${hidden.join(', ')}, so the declared value does not apply`);
-        }
-      }),
-    );
+    const outcomes = await Promise.allSettled(all.map(declare));
     const error = outcomes.find(({ reason }) => reason)?.reason;
     if (error instanceof VezError && all.length > 1) {
       const missing = all.filter((cell, index) => outcomes[index].reason).map(({ name }) => name);
@@ -283,19 +305,8 @@ class Client {
     return (await Promise.all(calls)).reduce((sum, { cancelled }) => sum + cancelled, 0);
   }
 
-  async stopJob(queue, id, options = {}, ...rest) {
-    validate.noMore('stopJob(queue, id, { drop })', rest);
-    const drop = validate.boolean('drop', validate.options('options', options, { drop: false }).drop);
-    const request = { queue: validate.queue(queue), messageId: validate.identifier('id', id), drop };
-    // Without a reason, the connection may have broken, and a repetition could stop the next attempt.
-    const shouldRepeat = (error) => error.isRetryable && error.reason !== '';
-    // The ID does not identify which cell has the job.
-    const calls = this.#cells.all.map(({ publisher }) => publisher.call('VezService/StopJob', request, shouldRepeat));
-    await Promise.any(calls).catch(({ errors }) => {
-      const error = errors.find(({ reason }) => reason !== 'LEASE_NOT_FOUND') ?? errors[0];
-      const isUnknown = error.isRetryable && error.reason === '';
-      throw isUnknown ? new VezError(error.code, `outcome unknown: ${error.message}`, OUTCOME_UNKNOWN) : error;
-    });
+  get admin() {
+    return (this.#admin ??= adminOf(this.#cells));
   }
 
   consume(queue, handler, options = {}, ...rest) {

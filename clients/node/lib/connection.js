@@ -276,9 +276,10 @@ class Nodes {
    * holds. Throws a VezError if no node has executed it in time.
    */
   async call(method, fields, timeoutMs, shouldRepeat) {
-    const name = method.split('/')[1];
-    const request = root.lookupType(`vez.v1.${name}Request`);
-    const response = root.lookupType(name === 'Declare' ? 'vez.v1.SettingsView' : `vez.v1.${name}Response`);
+    const [service, name] = method.split('/');
+    const { resolvedRequestType: request, resolvedResponseType: response } = root
+      .lookupService(service)
+      .methods[name].resolve();
     const deadline = Date.now() + timeoutMs;
     const backoff = new Backoff();
     for (;;) {

@@ -305,6 +305,8 @@ const jobOf = (delivery, controller, effects, attempt) => {
     headers,
     attempts: metadata.attempts,
     isLastAttempt: delivery.lastAttempt,
+    schedule: delivery.run?.schedule,
+    plannedAt: delivery.run ? new Date(delivery.run.plannedMs) : undefined,
     publishedAt: new Date(timestamps.publishedAt.seconds * 1_000 + timestamps.publishedAt.nanos / 1e6),
     used: {},
     json() {

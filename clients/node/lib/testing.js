@@ -27,6 +27,7 @@ const deliver = (queue, sent, { attempts, isLastAttempt, stopReason, counts, pro
   const message = { ...sent, id: randomUUID(), payload: Buffer.from(sent.payload), metadata, timestamps };
   const uniqueKey = sent.idAsKey ? message.id : sent.uniqueKey;
   const delivery = { message, uniqueKey, keepsResult: sent.keepMs > 0, lastAttempt: isLastAttempt, counts };
+  delivery.run = sent.repeat && { schedule: uniqueKey, plannedMs: Date.now() };
   const controller = new AbortController();
   if (stopReason) {
     controller.abort(new Stopped(stopReason));

@@ -117,8 +117,10 @@ describe('a client of two cells', () => {
     try {
       await until(() => jobs.length >= 2);
       assert.deepEqual(jobs.map(({ tenant }) => tenant).sort(), ['in-a', 'in-b']);
-      await client.stopJob(queue, jobs.find(({ tenant }) => tenant === 'in-b').id, { drop: true });
-      await assert.rejects(client.stopJob(queue, '00000000-0000-7000-8000-000000000000'), {
+      const request = { queue, messageId: jobs.find(({ tenant }) => tenant === 'in-b').id, drop: true };
+      await assert.rejects(client.admin.stopJob(request), /inCell/);
+      await client.admin.inCellOf('in-b').stopJob(request);
+      await assert.rejects(client.admin.inCell('a').stopJob(request), {
         reason: 'LEASE_NOT_FOUND',
       });
     } finally {

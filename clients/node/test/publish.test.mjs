@@ -111,7 +111,10 @@ test('rejects invalid arguments of every call', async (t) => {
     [() => client.lookup({ queue: 'q', uniqueKey: 'k', tennant: 'acme' }), /'tennant'/],
     [() => client.cancel('q', 'acme', 'name'), /options/],
     [() => client.cancelAll('q'), /tenant/],
-    [() => client.stopJob('q', 'id', { drop: 'false' }), /drop/],
+    [() => client.admin.stopJob({ queue: 'q', drop: 'false' }), /drop/],
+    [() => client.admin.purgeMessages({ queue: 'q', tennant: 'acme' }), /tennant/],
+    [() => client.admin.purgeMessages({ queue: 'q', tenant: undefined }), /tenant/],
+    [() => client.admin.peekMessages({ queue: 'q', state: 'dead' }), /MESSAGE_STATE_PENDING/],
     [() => client.declareQueue('q', { concurrency: 3 }), /'concurrency'/],
     [() => client.declareQueue('q', { perTenant: { concurency: 3 } }), /'concurency' in perTenant/],
     [() => client.declareQueue('q', { perTenant: { concurrency: -1 } }), /perTenant.concurrency/],
@@ -453,4 +456,13 @@ test('says why a call waits', async (t) => {
   await Promise.all([assert.rejects(client.declareQueue('orders')), assert.rejects(client.publish('orders', ''))]);
   assert.equal(warnings.length, 2);
   assert.match(warnings[0], new RegExp(`No broker is available.*:${port}\\D{0,2}$`));
+});
+
+test('an admin change fails over from a node that is down', async (t) => {
+  const queue = await createQueue();
+  const address = `${process.env.VEZ_ADDR},127.0.0.1:${await freePort()}`;
+  // The first node is random.
+  for (let i = 0; i < 10; i++) {
+    assert.deepEqual(await clientOf(t, { address }).admin.purgeMessages({ queue }), { purged: 0 });
+  }
 });

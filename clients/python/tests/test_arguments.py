@@ -123,7 +123,7 @@ def test_rejects_invalid_consumer(field, value):
         ("cancel", [None, "name"], "queue"),
         ("publish", ["q", {"a": [1, {2}]}], "payload['a'][1]"),
         ("cancel_all", ["q", ""], "tenant"),
-        ("stop_job", ["q", None], "id"),
+        ("declare_schedules", ["q", [vez.Message("q", b"")]], "schedules[0]"),
         ("declare_tenant", ["q", None], "tenant"),
         ("declare_limit", [""], "name"),
     ],

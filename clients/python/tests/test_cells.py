@@ -116,9 +116,11 @@ def test_worker_runs_jobs_from_all_cells_and_any_job_can_be_stopped(client, queu
     try:
         wait_until(lambda: len(started) >= 2)
         assert set(started) == {ids[0], ids[2]}
-        client.stop_job(queue, ids[2], drop=True)
+        with pytest.raises(ValueError, match="in_cell"):
+            client.admin.stop_job(queue=queue, message_id=ids[2])
+        client.admin.in_cell_of("in-b").stop_job(queue=queue, message_id=ids[2], drop=True)
         with pytest.raises(vez.VezError) as raised:
-            client.stop_job(queue, ids[1])
+            client.admin.in_cell("a").stop_job(queue=queue, message_id=ids[1])
         assert raised.value.reason == "LEASE_NOT_FOUND"
     finally:
         finish.set()

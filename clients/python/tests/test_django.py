@@ -215,6 +215,31 @@ def test_worker_runs_tasks_while_a_cell_is_down(broker):
         worker.result()
 
 
+SCHEDULES = []
+
+
+def test_worker_declares_schedules_while_it_frees_their_key(tasks):
+    default_task_backend.options["schedules"] = {tasks.queue: f"{__name__}.SCHEDULES"}
+    SCHEDULES[:] = [tasks(add, unique_key="nightly", cron="0 2 * * *").message(1, 2)]
+    tasks(add, unique_key="nightly", delay=0.5).enqueue(1, 2)
+    client = default_task_backend.client
+
+    def close_once_declared():
+        with client:
+            wait_until(lambda: client.lookup(tasks.queue, "nightly").state == "RECURRING")
+
+    with ThreadPoolExecutor() as pool:
+        declared = pool.submit(close_once_declared)
+        call_command("vez_worker")
+        declared.result()
+
+
+def test_worker_ends_if_its_schedules_are_invalid(tasks):
+    default_task_backend.options["schedules"] = {tasks.queue: [tasks(add, unique_key="n", cron="at 2").message(1, 2)]}
+    with pytest.raises(CommandError, match="cron"):
+        call_command("vez_worker")
+
+
 def test_worker_with_cells_ends_if_its_settings_are_invalid(broker):
     with Tasks(broker, client={"address": f"a={broker.address};b={broker.address}"}) as tasks:
         default_task_backend.options["queues"][tasks.queue]["max_atempts"] = 1

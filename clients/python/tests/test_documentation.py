@@ -87,6 +87,12 @@ def test_page_on_middleware(start, tmp_path):
     assert start("python sample.py").finish() == "Request r-17\n"
 
 
+def test_page_on_managing_jobs(start, tmp_path):
+    samples = re.findall("```python\n(.*?)```", (ROOT / "docs/managing-jobs.md").read_text(), re.DOTALL)
+    (tmp_path / "sample.py").write_text("".join(samples))
+    assert start("python sample.py").finish() == "Replayed 0 webhooks\n['nightly']\n"
+
+
 def test_recipes_of_the_page_on_jobs(start, tmp_path):
     programs = {}
     for recipe in re.findall("```python\n(.*?)```", (ROOT / "docs/jobs.md").read_text(), re.DOTALL):

@@ -208,7 +208,7 @@ def test_stop_job_is_not_repeated_after_a_broken_connection(client, proxy, queue
     with vez.Client(proxy.address) as operator, ThreadPoolExecutor() as pool:
         operator.cancel(queue, "connects")
         proxy.drops_answers = True
-        stopping = pool.submit(operator.stop_job, queue, published.id)
+        stopping = pool.submit(operator.admin.stop_job, queue=queue, message_id=published.id)
         wait_until(lambda: len(reasons) == 2)
         proxy.reset()
         proxy.drops_answers = False

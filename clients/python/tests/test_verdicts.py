@@ -133,8 +133,8 @@ def await_stop(events):
     [
         (lambda client, queue, id: client.cancel(queue, "name", tenant="acme"), 0),
         (lambda client, queue, id: client.cancel_all(queue, "acme"), 0),
-        (lambda client, queue, id: client.stop_job(queue, id, drop=True), 0),
-        (lambda client, queue, id: client.stop_job(queue, id), 1),
+        (lambda client, queue, id: client.admin.stop_job(queue=queue, message_id=id, drop=True), 0),
+        (lambda client, queue, id: client.admin.stop_job(queue=queue, message_id=id), 1),
     ],
 )
 def test_stops_cancelled_job(broker, client, stop, dead_letters):

@@ -3,6 +3,7 @@
 Start with :class:`Client` or :class:`AsyncClient`. The module ``vez.testing`` has test helpers.
 """
 
+from ._admin import Admin
 from ._async import AsyncClient, AsyncConsumer
 from ._batch import AsyncBatch, Batch
 from ._client import Client
@@ -12,11 +13,13 @@ from ._job import Job, JobBatch, Pause, Permanent, RetryAfter, Snooze, Stopped, 
 from ._job_type import JobType
 from ._message import Message, MessageOptions, Published
 from ._middleware import AsyncMiddleware, Middleware
+from ._proto import admin_pb2
 from ._route import route
 from ._settings import LaneLimits, Limits, LimitSettings, QueueSettings, TenantSettings
 from ._status import Counts, Status
 
 __all__ = [
+    "Admin",
     "AsyncBatch",
     "AsyncClient",
     "AsyncConsumer",
@@ -47,5 +50,6 @@ __all__ = [
     "UniqueKeyConflict",
     "Verdict",
     "VezError",
+    "admin_pb2",
     "route",
 ]

@@ -11,6 +11,7 @@ from functools import partial
 from typing import TYPE_CHECKING, Any, Callable, TypeVar, overload
 
 from . import _arguments, _handler, _message, _middleware, _process
+from ._admin import Admin
 from ._batch import AsyncBatch
 from ._client import RUN_SECONDS, WAIT_SECONDS_MAX, CancelResult, Client, Handle, encode_all
 from ._consumer import Consumer
@@ -81,6 +82,10 @@ class AsyncClient:
         """Declares a shared limit. See `Client.declare_limit`."""
         await _in_daemon_thread(partial(self._client.declare_limit, name, **settings))
 
+    async def declare_schedules(self, queue: str, schedules: Iterable[Message]) -> None:
+        """Declares the schedules of a queue as a set. See `Client.declare_schedules`."""
+        await _in_daemon_thread(partial(self._client.declare_schedules, queue, schedules))
+
     @overload
     async def publish(self, message: Message, /) -> Published: ...
 
@@ -125,9 +130,10 @@ class AsyncClient:
         """Cancels all messages of a tenant. See `Client.cancel_all`."""
         return await asyncio.to_thread(self._client.cancel_all, queue, tenant)
 
-    async def stop_job(self, queue: str, id: str, *, drop: bool = False) -> None:
-        """Signals a running job to stop. See `Client.stop_job`."""
-        await asyncio.to_thread(self._client.stop_job, queue, id, drop=drop)
+    @property
+    def admin(self) -> Admin[Awaitable[Any]]:
+        """The calls that manage jobs. Await each of them. See `Client.admin`."""
+        return Admin(self._client, _in_daemon_thread)
 
     def consume(
         self, queue: str, handler: Callable[[Job], Awaitable[object]], *, concurrency: int | None = None

@@ -16,6 +16,7 @@ from functools import partial
 from typing import TYPE_CHECKING, Any, Callable, Literal, NoReturn, TypeVar, Union, cast, overload
 
 from . import _arguments, _errors, _handler, _message, _middleware, _process, _route, _settings, _telemetry
+from ._admin import Admin
 from ._batch import AsyncBatch, Batch
 from ._cells import Cell, Cells
 from ._consumer import Consumer
@@ -24,7 +25,7 @@ from ._errors import VezError
 from ._handler import Handler
 from ._message import ABSENT, BATCH_TIMEOUT, NAME_BYTES_MAX, Headers, Message, MessageOptions, Published
 from ._middleware import Middleware
-from ._proto import service_pb2, settings_pb2
+from ._proto import admin_pb2, service_pb2, settings_pb2
 from ._runners import Runner, Threads
 from ._settings import LimitSettings, QueueSettings, TenantSettings
 from ._status import FINAL, Status, name_of, status_of
@@ -155,6 +156,22 @@ class Client:
         """
         target = settings_pb2.Target(limit=_required("name", name))
         self._declare(f"Shared limit {name}", target, _settings.encode(LimitSettings, settings))
+
+    def declare_schedules(self, queue: str, schedules: Iterable[Message]) -> None:
+        """Declares the schedules of an existing queue as a set: up to 1,000 messages with ``cron`` or ``every``.
+
+        Schedules of the previous declaration end unless they are in this one. Those from `publish` are not affected.
+        It requires admin permission for the queue.
+        """
+        queue = _arguments.queue_name(queue)
+        parts = {cell: admin_pb2.DeclareSchedulesRequest(queue=queue) for cell in self._cells.all}
+        for index, (own_queue, message) in enumerate(encode_all(schedules)):
+            if own_queue != queue or not message.HasField("repeat"):
+                raise ValueError(f"schedules[{index}] must be a message for queue {queue} with cron or every")
+            parts[self._cells.of(queue, message.tenant)].schedules.append(message)
+        self._declare_in_all(
+            lambda cell: self._call(cell, "VezAdmin/DeclareSchedules", parts[cell], admin_pb2.DeclareSchedulesResponse)
+        )
 
     @overload
     def publish(self, message: Message, /) -> Published: ...
@@ -295,28 +312,10 @@ class Client:
         calls = _in_parallel(self._cells.all if tenant == "default" else [self._cells.of(queue, tenant)], cancel)
         return sum(each.result() for each in list(as_completed(calls)))
 
-    def stop_job(self, queue: str, id: str, *, drop: bool = False) -> None:
-        """Signals the job with the given message ID to stop. It requires admin permission for the queue.
-
-        This is a failed attempt, unless `drop` discards the message. If the job is not running, the reason of the
-        VezError is ``LEASE_NOT_FOUND``. After a broken connection, it is ``OUTCOME_UNKNOWN``: the client does not
-        repeat the call, which could stop the next attempt.
-        """
-        request = service_pb2.StopJobRequest(
-            queue=_arguments.queue_name(queue), message_id=_required("id", id), drop=_arguments.boolean("drop", drop)
-        )
-
-        def stop(cell: Cell) -> None:
-            try:
-                self._call(cell, "VezService/StopJob", request, service_pb2.StopJobResponse, _errors.is_refused_for_now)
-            except VezError as error:
-                if error.is_retryable and not error.reason:
-                    raise VezError(error.code, f"outcome unknown: {error}", _errors.OUTCOME_UNKNOWN) from None
-                raise
-
-        calls = _in_parallel(self._cells.all, stop)  # The ID does not identify which cell has the job.
-        if all(each.exception() for each in as_completed(calls)):
-            min(calls, key=lambda each: getattr(each.exception(), "reason", "") == "LEASE_NOT_FOUND").result()
+    @property
+    def admin(self) -> Admin[Any]:
+        """The calls that list, retry, redrive and stop jobs, with this client's API key, timeout and failover."""
+        return Admin(self, lambda call: call())
 
     def flush(self) -> None:
         """Waits until every message that was sent before this call has succeeded or failed."""
@@ -433,6 +432,9 @@ class Client:
                 where = f"{subject} in cell {cell.name}" if cell.name else subject
                 _LOG.warning("%s: an operator has overridden %s, so the declared value does not apply.", where, hidden)
 
+        self._declare_in_all(declare)
+
+    def _declare_in_all(self, declare: Callable[[Cell], object]) -> None:
         calls = zip(self._cells.all, _in_parallel(self._cells.all, declare))
         if errors := {cell.name: error for cell, call in calls if (error := call.exception())}:
             first = next(iter(errors.values()))

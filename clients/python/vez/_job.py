@@ -15,7 +15,7 @@ from typing import TYPE_CHECKING, Any, Callable, Literal
 from . import _arguments, _message
 from ._message import BATCH_TIMEOUT, Message
 from ._proto import service_pb2
-from ._status import Counts, counts_of
+from ._status import Counts, counts_of, time_of
 
 if TYPE_CHECKING:
     from ._cells import Cell
@@ -123,6 +123,7 @@ class Job:
         attempts: the number of failed attempts, 0 on first delivery.
         is_last_attempt: whether the message becomes a dead letter if this attempt fails.
         published_at: when the broker accepted the message.
+        schedule, planned_at: for a run of a schedule, its unique key and the planned time; otherwise "" and None.
         used: amounts that the work has used, by shared limit, such as the tokens of a language model: at most 100
             numbers from 0 to 1,000,000,000, which are rounded up. Set them before the handler ends. The broker then
             corrects its limits by the difference to the estimated amounts. An invalid report is logged and not sent.
@@ -140,8 +141,10 @@ class Job:
         "is_last_attempt",
         "lane",
         "payload",
+        "planned_at",
         "published_at",
         "queue",
+        "schedule",
         "tenant",
         "type",
         "unique_key",
@@ -160,6 +163,8 @@ class Job:
     attempts: int
     is_last_attempt: bool
     published_at: datetime
+    schedule: str
+    planned_at: datetime | None
     used: dict[str, float]
     _requested_tenant: str
     _signal: StopSignal
@@ -277,6 +282,8 @@ def job_of(delivery: service_pb2.Delivery, signal: StopSignal) -> Job:
         attempts=message.metadata.attempts,
         is_last_attempt=delivery.last_attempt,
         published_at=message.timestamps.published_at.ToDatetime(timezone.utc),
+        schedule=delivery.run.schedule,
+        planned_at=time_of(delivery.run.planned_ms),
         used={},
         _requested_tenant=message.tenant,
         _signal=signal,

@@ -43,7 +43,7 @@ class Status:
         result: what the handler has returned; None unless the state is "SUCCEEDED".
         error: the error of the last failed attempt; empty for none.
         counts, is_closed: for the follow-up of a batch.
-        every, cron, zone, next_run, last_run, skipped_runs: for a schedule.
+        every, cron, zone, next_run, last_run, skipped_runs, is_paused: for a schedule.
     """
 
     state: str
@@ -61,6 +61,7 @@ class Status:
     next_run: datetime | None
     last_run: datetime | None
     skipped_runs: int
+    is_paused: bool
 
 
 def counts_of(source: service_pb2.Delivery | service_pb2.LookupResponse) -> Counts | None:
@@ -98,11 +99,12 @@ def _convert(response: service_pb2.LookupResponse) -> Status:
         every=timedelta(milliseconds=response.repeat.every_ms) or None,
         cron=response.repeat.cron,
         zone=response.repeat.zone,
-        next_run=_time(response.next_run_ms),
-        last_run=_time(response.last_run_ms),
+        next_run=time_of(response.next_run_ms),
+        last_run=time_of(response.last_run_ms),
         skipped_runs=response.skipped_runs,
+        is_paused=response.paused,
     )
 
 
-def _time(millis: int) -> datetime | None:
+def time_of(millis: int) -> datetime | None:
     return datetime.fromtimestamp(millis / 1000, timezone.utc) if millis else None

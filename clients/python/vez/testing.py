@@ -63,6 +63,9 @@ def _delivered(queue: str, sent: service_pb2.NewMessage, tenant: str, lane: str,
     message.type, delivery.unique_key = sent.type, message.id if sent.id_as_key else sent.unique_key
     message.headers.update(sent.headers)
     message.timestamps.published_at.GetCurrentTime()
+    if sent.HasField("repeat"):
+        delivery.run.schedule = sent.unique_key
+        delivery.run.planned_ms = message.timestamps.published_at.ToMilliseconds()
     return job_of(delivery, signal)
 
 

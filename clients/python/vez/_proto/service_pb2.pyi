@@ -500,20 +500,6 @@ class Snooze(_message.Message):
     delay_ms: int
     def __init__(self, delay_ms: _Optional[int] = ...) -> None: ...
 
-class StopJobRequest(_message.Message):
-    __slots__ = ["drop", "message_id", "queue"]
-    DROP_FIELD_NUMBER: _ClassVar[int]
-    MESSAGE_ID_FIELD_NUMBER: _ClassVar[int]
-    QUEUE_FIELD_NUMBER: _ClassVar[int]
-    drop: bool
-    message_id: str
-    queue: str
-    def __init__(self, queue: _Optional[str] = ..., message_id: _Optional[str] = ..., drop: bool = ...) -> None: ...
-
-class StopJobResponse(_message.Message):
-    __slots__ = []
-    def __init__(self) -> None: ...
-
 class SubscribeOpen(_message.Message):
     __slots__ = ["queue", "worker"]
     QUEUE_FIELD_NUMBER: _ClassVar[int]

@@ -44,6 +44,7 @@ _OPTIONS = {
     "client": {},
     "queues": {},
     "tasks": {},
+    "schedules": {},
     "tenant_argument": "tenant",
     "keep": 24 * 3600,
     "on_commit": True,
@@ -80,6 +81,7 @@ class Backend(BaseTaskBackend):
             ("the backend", params.keys() - _KEYS, _KEYS),
             ("OPTIONS", self.options.keys() - _OPTIONS.keys(), _OPTIONS),
             ("OPTIONS['queues']", self.options["queues"].keys() - self.queues, self.queues),
+            ("OPTIONS['schedules']", self.options["schedules"].keys() - self.queues, self.queues),
         ]:
             if unknown:
                 raise ImproperlyConfigured(
@@ -130,6 +132,13 @@ class Backend(BaseTaskBackend):
     def declare(self, queue: str) -> None:
         """Creates a queue if it is missing, and declares its settings."""
         self.client.declare_queue(queue, **self.options["queues"].get(queue, {}))
+
+    def schedules(self, queues: list[str]) -> dict[str, list[Message]]:
+        """Returns the schedules of those queues that have a list. Raises ImproperlyConfigured for a wrong path."""
+        try:
+            return {queue: _resolve(path) for queue, path in self.options["schedules"].items() if queue in queues}
+        except ImportError as error:
+            raise ImproperlyConfigured(f"TASKS[{self.alias!r}]['OPTIONS']['schedules']: {error}") from None
 
     def check_worker(self) -> None:
         """Raises ImproperlyConfigured if the options do not match the project's tasks and middleware."""

@@ -2,9 +2,10 @@
 
 from __future__ import annotations
 
+import time
 from argparse import ArgumentParser
 from functools import partial
-from typing import Any
+from typing import Any, Callable
 
 from django.core.exceptions import ImproperlyConfigured
 from django.core.management.base import BaseCommand, CommandError
@@ -12,9 +13,11 @@ from django.tasks import DEFAULT_TASK_BACKEND_ALIAS, task_backends
 from django.utils import autoreload
 from django.utils.module_loading import autodiscover_modules
 
-from vez import Client, VezError
+from vez import Client, Message, VezError
 from vez._process import in_thread
 from vez.django import Backend, TestBackend
+
+_RETRY_SECONDS = 2
 
 
 class Command(BaseCommand):
@@ -59,35 +62,50 @@ class Command(BaseCommand):
         try:
             found.check_worker()
             self._client = found.client
-            has_cells = len(found.client._cells.all) > 1
-            for queue in [] if has_cells else queues:
-                self._declare(found, queue)
+            pending: list[Callable[[], None]] = [
+                partial(self._declare_schedules, found.client, *each) for each in found.schedules(queues).items()
+            ]
+            for queue in queues:
+                if len(found.client._cells.all) > 1:
+                    pending.append(partial(self._declare, found, queue))
+                else:
+                    self._declare(found, queue)
             for queue in queues:
                 found.client.consume(queue, found.handle, concurrency=concurrency)
             self.stdout.write(f"Running the tasks of {', '.join(queues)}. Stop with Ctrl-C.")
-            if has_cells:
-                self._run_while_declaring(found, queues)
-            else:
-                found.client.run()
+            self._run_while_declaring(found.client, pending)
         except (ImproperlyConfigured, VezError, TypeError, ValueError) as error:
             raise CommandError(f"Vez: {error}") from None
 
-    def _run_while_declaring(self, backend: Backend, queues: list[str]) -> None:
-        """A cell that is down must not keep the worker from running the tasks of the other cells."""
-        client, failures = backend.client, []
+    def _run_while_declaring(self, client: Client, declarations: list[Callable[[], None]]) -> None:
+        """Neither a cell that is down nor a full queue may keep the worker from running tasks."""
+        failures = []
 
-        def declare(queue: str) -> None:
+        def declare(declaration: Callable[[], None]) -> None:
             try:
-                self._declare(backend, queue)
+                declaration()
             except (VezError, TypeError, ValueError) as error:
                 failures.append(error)
                 client.close()
 
-        for queue in queues:
-            in_thread(partial(declare, queue))
+        for each in declarations:
+            in_thread(partial(declare, each))
         client.run()
         if failures:
             raise failures[0]
+
+    def _declare_schedules(self, client: Client, queue: str, schedules: list[Message]) -> None:
+        reported = ""
+        while True:
+            try:
+                return client.declare_schedules(queue, schedules)
+            except VezError as error:
+                if error.code in ("INVALID_ARGUMENT", "PERMISSION_DENIED"):
+                    raise
+                if error.code != reported:
+                    self.stderr.write(f"Cannot declare the schedules of queue {queue}, retrying: {error}")
+                reported = error.code
+            time.sleep(_RETRY_SECONDS)
 
     def _declare(self, backend: Backend, queue: str) -> None:
         """Waits for the broker. The client logs why it cannot be reached."""

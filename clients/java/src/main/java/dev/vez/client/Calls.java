@@ -1,12 +1,14 @@
 package dev.vez.client;
 
 import io.grpc.CallOptions;
+import io.grpc.Deadline;
 import io.grpc.ManagedChannel;
 import io.grpc.MethodDescriptor;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.ClientCalls;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /** Makes blocking calls, and retries transient failures until the timeout. */
 final class Calls {
@@ -29,6 +31,13 @@ final class Calls {
     return new Calls(channel, cell, wait.plusNanos(timeoutNanos));
   }
 
+  /** Returns calls that end at a deadline, if there is one. */
+  Calls until(@Nullable Deadline deadline) {
+    return deadline == null
+        ? this
+        : new Calls(channel, cell, Duration.ofNanos(deadline.timeRemaining(TimeUnit.NANOSECONDS)));
+  }
+
   /** Makes a call that may be executed twice. */
   <Q, R> R repeatable(MethodDescriptor<Q, R> method, Q request) {
     return call(method, request, true, false);
@@ -36,7 +45,13 @@ final class Calls {
 
   /** Makes a call that is repeated only if it was certainly not executed. */
   <Q, R> R once(MethodDescriptor<Q, R> method, Q request) {
-    return call(method, request, false, false);
+    try {
+      return call(method, request, false, false);
+    } catch (VezException failure) {
+      throw failure.isUnreachable()
+          ? Failures.unknown(String.valueOf(failure.getMessage()), failure)
+          : failure;
+    }
   }
 
   /** Makes a repeatable call that waits for other purges, and may take any time itself. */
@@ -55,7 +70,9 @@ final class Calls {
               : CallOptions.DEFAULT.withDeadlineAfter(
                   deadline - System.nanoTime(), TimeUnit.NANOSECONDS);
       try {
-        return ClientCalls.blockingUnaryCall(channel, method, options, request);
+        // A failure to connect would look like a lost answer, so a single attempt waits for a node.
+        return ClientCalls.blockingUnaryCall(
+            channel, method, isRepeatable ? options : options.withWaitForReady(), request);
       } catch (StatusRuntimeException e) {
         VezException failure = Failures.inCell(cell, VezException.of(e));
         long pause = backoff.next();

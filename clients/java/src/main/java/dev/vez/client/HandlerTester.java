@@ -154,6 +154,12 @@ public final class HandlerTester implements Publisher {
             .setUniqueKey(sent.getIdAsKey() ? message.getId() : sent.getUniqueKey())
             .setKeepsResult(sent.getKeepMs() > 0)
             .setLastAttempt(isLastAttempt);
+    if (sent.hasRepeat()) {
+      delivery
+          .getRunBuilder()
+          .setSchedule(sent.getUniqueKey())
+          .setPlannedMs(System.currentTimeMillis());
+    }
     if (counts != null) {
       delivery
           .getCountsBuilder()

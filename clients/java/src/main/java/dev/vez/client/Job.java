@@ -90,6 +90,18 @@ public final class Job {
     return metadata.getLane();
   }
 
+  /** For a run of a schedule, returns the schedule's unique key; otherwise empty. */
+  public String schedule() {
+    return delivery.getRun().getSchedule();
+  }
+
+  /** For a run of a schedule, returns the time for which it was planned. */
+  public Optional<Instant> plannedAt() {
+    return delivery.hasRun()
+        ? Optional.of(Instant.ofEpochMilli(delivery.getRun().getPlannedMs()))
+        : Optional.empty();
+  }
+
   /** For the follow-up of a batch, returns how its members have ended. */
   public Optional<Counts> counts() {
     return delivery.hasCounts() ? Optional.of(Counts.of(delivery.getCounts())) : Optional.empty();

@@ -145,6 +145,11 @@ public final class JobStatus {
     return fields.getSkippedRuns();
   }
 
+  /** Whether the schedule is paused. */
+  public boolean isPaused() {
+    return fields.getPaused();
+  }
+
   /** Describes the status without progress, result and error, which may be confidential. */
   @Override
   public String toString() {

@@ -2,7 +2,7 @@ package dev.vez.client;
 
 /** Why a job should stop; see {@link Job#stopReason}. */
 public enum StopReason {
-  /** The job was cancelled, or stopped with {@link VezClient#stopJob}. */
+  /** The job was cancelled, or stopped with {@code admin().stopJob}. */
   CANCELLED,
   /** The job has run for longer than the timeout of its queue or its {@link JobType}. */
   TIMEOUT,

@@ -3,8 +3,9 @@ package dev.vez.client;
 import dev.vez.protos.vez.v1.CancelAllRequest;
 import dev.vez.protos.vez.v1.CancelRequest;
 import dev.vez.protos.vez.v1.DeclareRequest;
+import dev.vez.protos.vez.v1.DeclareSchedulesRequest;
 import dev.vez.protos.vez.v1.LookupRequest;
-import dev.vez.protos.vez.v1.StopJobRequest;
+import dev.vez.protos.vez.v1.NewMessage;
 import dev.vez.protos.vez.v1.Target;
 import dev.vez.protos.vez.v1.VezAdminGrpc;
 import dev.vez.protos.vez.v1.VezServiceGrpc;
@@ -27,6 +28,7 @@ import java.net.UnknownHostException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -315,7 +317,7 @@ public final class VezClient implements Publisher, AutoCloseable {
   }
 
   /**
-   * Returns the client's connection, for calls that this class lacks, such as administration. The
+   * Returns the client's connection, for calls that this class lacks, such as {@code fila.v1}. The
    * only type is {@code io.grpc.Channel}; use it with the stubs of {@code dev.vez.protos}
    * (docs/api.md).
    *
@@ -361,15 +363,15 @@ public final class VezClient implements Publisher, AutoCloseable {
   }
 
   /** Starts a call in all cells at once. Returns the answers in the order of the cells. */
-  private <R> List<CompletableFuture<R>> startInAll(Function<Calls, R> call) {
+  private <R> List<CompletableFuture<R>> startInAll(Function<Cell, R> call) {
     Executor executor = connections.size() == 1 ? Runnable::run : threads("vez-call");
     return connections.values().stream()
-        .map(cell -> CompletableFuture.supplyAsync(() -> call.apply(cell.calls()), executor))
+        .map(cell -> CompletableFuture.supplyAsync(() -> call.apply(cell), executor))
         .toList();
   }
 
   /** Makes a repeatable call in all cells. An error names the cells that have failed. */
-  private <R> List<R> callAll(String participle, Function<Calls, R> call) {
+  private <R> List<R> callAll(String participle, Function<Cell, R> call) {
     List<CompletableFuture<R>> answers = startInAll(call);
     List<R> results = new ArrayList<>();
     Map<String, VezException> failures = new LinkedHashMap<>();
@@ -455,6 +457,38 @@ public final class VezClient implements Publisher, AutoCloseable {
     declare("Shared limit " + limit, declaration(target, settings));
   }
 
+  /**
+   * Declares the schedules of an existing queue as a set: up to 1,000 messages with {@link
+   * Message#cron} or {@link Message#every}. Schedules of the previous declaration end unless they
+   * are in this one. Those from {@link #publish} are not affected. Requires admin permission for
+   * the queue.
+   */
+  public void declareSchedules(String queue, List<Message> schedules) {
+    Arguments.text("queue", queue);
+    Map<Cell, List<NewMessage>> parts = new HashMap<>();
+    for (int i = 0; i < schedules.size(); i++) {
+      NewMessage encoded = schedules.get(i).checked(options.json()).build();
+      if (!schedules.get(i).queue().equals(queue) || !encoded.hasRepeat()) {
+        throw Failures.invalid(
+            "schedules[%d] must be a message for queue %s with cron or every".formatted(i, queue));
+      }
+      parts
+          .computeIfAbsent(cellOf(queue, encoded.getTenant()), cell -> new ArrayList<>())
+          .add(encoded);
+    }
+    var unused =
+        callAll(
+            "declared",
+            cell ->
+                cell.calls()
+                    .repeatable(
+                        VezAdminGrpc.getDeclareSchedulesMethod(),
+                        DeclareSchedulesRequest.newBuilder()
+                            .setQueue(queue)
+                            .addAllSchedules(parts.getOrDefault(cell, List.of()))
+                            .build()));
+  }
+
   private static Target.Builder target(String queue) {
     return Target.newBuilder().setQueue(Arguments.text("queue", queue));
   }
@@ -468,7 +502,7 @@ public final class VezClient implements Publisher, AutoCloseable {
   private void declare(String subject, DeclareRequest.Builder request) {
     DeclareRequest built = request.build();
     List<String> hidden =
-        callAll("declared", calls -> calls.repeatable(VezAdminGrpc.getDeclareMethod(), built))
+        callAll("declared", cell -> cell.calls().repeatable(VezAdminGrpc.getDeclareMethod(), built))
             .stream()
             .flatMap(view -> view.getHiddenList().stream())
             .distinct()
@@ -688,43 +722,40 @@ public final class VezClient implements Publisher, AutoCloseable {
             .setQueue(Arguments.text("queue", queue))
             .setTenant(Arguments.text("tenant", tenant))
             .build();
-    Function<Calls, Long> call =
-        calls -> calls.purge(VezServiceGrpc.getCancelAllMethod(), request).getCancelled();
+    Function<Cell, Long> call =
+        cell -> cell.calls().purge(VezServiceGrpc.getCancelAllMethod(), request).getCancelled();
     // Messages without a tenant belong to "default", and jobs publish them in any cell.
     return tenant.isEmpty() || tenant.equals("default")
         ? callAll("cancelled", call).stream().mapToLong(Long::longValue).sum()
-        : call.apply(cellOf(queue, tenant).calls());
+        : call.apply(cellOf(queue, tenant));
   }
 
+  // Managing jobs
+
   /**
-   * Gives a running job the stop signal. Requires admin permission for the queue.
+   * Returns the calls that list, retry, redrive and stop jobs (docs/managing-jobs.md), with this
+   * client's API key, timeout and failover. They throw {@link VezException}. A change is never
+   * executed twice: after a broken connection, the reason is {@code OUTCOME_UNKNOWN}.
    *
-   * @param drop whether the message is then dropped. Otherwise, the stop is a failed attempt
-   * @throws VezException with the reason {@code LEASE_NOT_FOUND} if the job is not running
+   * <p>With several cells, the request's tenant chooses the cell. Without a tenant, a call throws
+   * {@link IllegalArgumentException}; use {@link #admin(String)}.
    */
-  public void stopJob(String queue, String messageId, boolean drop) {
-    StopJobRequest request =
-        StopJobRequest.newBuilder()
-            .setQueue(Arguments.text("queue", queue))
-            .setMessageId(Arguments.text("messageId", messageId))
-            .setDrop(drop)
-            .build();
-    // A repetition could stop the next attempt.
-    var answers = startInAll(calls -> calls.once(VezServiceGrpc.getStopJobMethod(), request));
-    try {
-      await(firstSuccess(answers));
-    } catch (VezException failure) {
-      for (var answer : answers) { // The job may be running in a cell that has not answered.
-        try {
-          var unused = await(answer);
-        } catch (VezException e) {
-          if (!e.reason().equals("LEASE_NOT_FOUND")) {
-            throw e;
-          }
-        }
-      }
-      throw failure;
+  public VezAdminGrpc.VezAdminBlockingStub admin() {
+    return VezAdminGrpc.newBlockingStub(new AdminChannel(this::cellOfRequest));
+  }
+
+  /** Like {@link #admin()}, for one of the {@link #cells}. Throws if no cell has this name. */
+  public VezAdminGrpc.VezAdminBlockingStub admin(String cell) {
+    var unused = cells.nodes(cell);
+    return VezAdminGrpc.newBlockingStub(new AdminChannel(tenant -> connection(cell)));
+  }
+
+  private Cell cellOfRequest(String tenant) {
+    if (connections.size() > 1 && (tenant.isEmpty() || tenant.equals("default"))) {
+      throw new IllegalArgumentException(
+          "The request has no tenant that chooses a cell. Use admin(cell)");
     }
+    return cellOf("", tenant);
   }
 
   // Consuming

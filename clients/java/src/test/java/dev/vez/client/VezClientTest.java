@@ -165,7 +165,7 @@ final class VezClientTest {
     failures.add(StreamingBroker.status(Status.Code.UNAVAILABLE, "NOT_LEADER"));
     failures.add(StreamingBroker.status(Status.Code.UNAVAILABLE, "OUTCOME_UNKNOWN"));
 
-    assertThatThrownBy(() -> client.stopJob("q", "id", false))
+    assertThatThrownBy(() -> client.admin().stopJob(StopJobRequest.getDefaultInstance()))
         .isInstanceOfSatisfying(
             VezException.class, e -> assertThat(e.reason()).isEqualTo("OUTCOME_UNKNOWN"));
   }
@@ -272,6 +272,11 @@ final class VezClientTest {
 
   private final class Admin extends VezAdminGrpc.VezAdminImplBase {
     @Override
+    public void stopJob(StopJobRequest request, StreamObserver<StopJobResponse> observer) {
+      answer(observer, StopJobResponse.getDefaultInstance());
+    }
+
+    @Override
     public void declare(DeclareRequest request, StreamObserver<SettingsView> observer) {
       declared.add(request);
       if (!request.getTarget().getQueue().equals("silent")) {
@@ -284,11 +289,6 @@ final class VezClientTest {
     @Override
     public void cancelAll(CancelAllRequest request, StreamObserver<CancelAllResponse> observer) {
       answer(observer, CancelAllResponse.newBuilder().setCancelled(7).build());
-    }
-
-    @Override
-    public void stopJob(StopJobRequest request, StreamObserver<StopJobResponse> observer) {
-      answer(observer, StopJobResponse.getDefaultInstance());
     }
   }
 }

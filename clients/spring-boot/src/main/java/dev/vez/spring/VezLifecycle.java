@@ -87,19 +87,39 @@ final class VezLifecycle implements SmartLifecycle {
       throw new IllegalStateException(
           "The broker rejected the declaration of a queue or limit: " + first.getMessage());
     }
-    Thread thread = new Thread(() -> supervise(subscriptions, current), "vez-listeners");
+    ScheduleDeclarations schedules = startSchedules();
+    Thread thread = new Thread(() -> supervise(subscriptions, schedules, current), "vez-listeners");
     // Keeps a worker without a web server alive.
     thread.setDaemon(subscriptions.isEmpty() || !properties.listenersEnabled());
     thread.start();
   }
 
-  private void supervise(List<Subscription> subscriptions, CountDownLatch current) {
+  private ScheduleDeclarations startSchedules() {
+    ScheduleDeclarations schedules =
+        new ScheduleDeclarations(
+            client,
+            properties.listenersEnabled()
+                ? beans.getBeansOfType(VezSchedules.class).values()
+                : List.of());
+    Optional<VezException> rejected =
+        failure == null && missing.isEmpty() ? schedules.attempt() : Optional.empty();
+    if (rejected.isPresent()) {
+      stop();
+      throw new IllegalStateException(
+          "Cannot declare the VezSchedules: " + rejected.get().getMessage());
+    }
+    return schedules;
+  }
+
+  private void supervise(
+      List<Subscription> subscriptions, ScheduleDeclarations schedules, CountDownLatch current) {
     try {
       while (!current.await(RETRY_SECONDS, TimeUnit.SECONDS)) {
         if (failure != null || consumers.values().stream().anyMatch(VezLifecycle::hasEnded)) {
           attempt(subscriptions, current);
         } else {
           missing.removeIf(cell -> declareIn(cell, subscriptions) == null);
+          var unused = schedules.attempt();
         }
       }
     } catch (InterruptedException e) {

@@ -2,8 +2,12 @@ package dev.vez.spring;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.vez.client.Message;
 import dev.vez.client.VezClient;
 import dev.vez.protos.vez.v1.DeclareRequest;
+import dev.vez.protos.vez.v1.DeclareSchedulesRequest;
+import dev.vez.protos.vez.v1.DeclareSchedulesResponse;
+import dev.vez.protos.vez.v1.NewMessage;
 import dev.vez.protos.vez.v1.SettingsView;
 import dev.vez.protos.vez.v1.SubscribeOpen;
 import dev.vez.protos.vez.v1.SubscribeRequest;
@@ -11,11 +15,13 @@ import dev.vez.protos.vez.v1.SubscribeResponse;
 import dev.vez.protos.vez.v1.VezAdminGrpc;
 import dev.vez.protos.vez.v1.VezServiceGrpc;
 import io.grpc.Server;
+import io.grpc.Status;
 import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
 import io.grpc.stub.StreamObserver;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.time.Duration;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import org.junit.jupiter.api.AfterEach;
@@ -31,6 +37,8 @@ final class VezLifecycleTest {
 
   private final BlockingQueue<String> declared = new LinkedBlockingQueue<>();
   private final BlockingQueue<SubscribeOpen> opened = new LinkedBlockingQueue<>();
+  private final BlockingQueue<DeclareSchedulesRequest> schedules = new LinkedBlockingQueue<>();
+  private volatile Status ofSchedules = Status.OK;
   private final Server broker;
   private final ApplicationContextRunner runner;
 
@@ -86,7 +94,61 @@ final class VezLifecycleTest {
     assertThat(opened).extracting(SubscribeOpen::getQueue).doesNotContain("reports");
   }
 
+  @Test
+  void shouldListenUntilTheCombinedSchedulesAreAccepted() {
+    ofSchedules = Status.ALREADY_EXISTS;
+    withSchedules()
+        .run(
+            context -> {
+              opened.take();
+              ofSchedules = Status.OK;
+              assertThat(schedules.take().getSchedulesList())
+                  .extracting(NewMessage::getUniqueKey)
+                  .containsExactly("first", "second");
+            });
+  }
+
+  @Test
+  void shouldNotStartAWorkerWithInvalidSchedules() {
+    ofSchedules = Status.INVALID_ARGUMENT;
+    withSchedules()
+        .run(
+            context ->
+                assertThat(context)
+                    .getFailure()
+                    .hasStackTraceContaining("Cannot declare the VezSchedules"));
+    withSchedules()
+        .withPropertyValues("vez.listeners-enabled=false")
+        .run(context -> assertThat(context).hasNotFailed());
+  }
+
+  private ApplicationContextRunner withSchedules() {
+    Message hourly = Message.of("reports", "x").every(Duration.ofHours(1));
+    return runner
+        .withBean(
+            "first",
+            VezSchedules.class,
+            () -> VezSchedules.of("reports", hourly.uniqueKey("first")))
+        .withBean(
+            "second",
+            VezSchedules.class,
+            () -> VezSchedules.of("reports", hourly.uniqueKey("second")));
+  }
+
   private final class Admin extends VezAdminGrpc.VezAdminImplBase {
+    @Override
+    public void declareSchedules(
+        DeclareSchedulesRequest request, StreamObserver<DeclareSchedulesResponse> response) {
+      Status status = ofSchedules;
+      if (status.isOk()) {
+        schedules.add(request);
+        response.onNext(DeclareSchedulesResponse.getDefaultInstance());
+        response.onCompleted();
+      } else {
+        response.onError(status.asRuntimeException());
+      }
+    }
+
     @Override
     public void declare(DeclareRequest request, StreamObserver<SettingsView> response) {
       declared.add(request.getTarget().getQueue());

@@ -29,6 +29,8 @@ final class ClientDriver implements AutoCloseable {
           "cancelled",
           "cancelled_all",
           "stopping",
+          "retried",
+          "schedules",
           "batch",
           "state",
           "rejected");

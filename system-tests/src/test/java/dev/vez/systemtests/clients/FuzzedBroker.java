@@ -74,7 +74,7 @@ final class FuzzedBroker implements AutoCloseable {
               .build(),
           VezServiceGrpc.getCancelAllMethod(),
           CancelAllResponse.getDefaultInstance(),
-          VezServiceGrpc.getStopJobMethod(),
+          VezAdminGrpc.getStopJobMethod(),
           StopJobResponse.getDefaultInstance(),
           VezServiceGrpc.getCloseBatchMethod(),
           CloseBatchResponse.getDefaultInstance(),

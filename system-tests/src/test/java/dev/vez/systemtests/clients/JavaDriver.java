@@ -28,6 +28,11 @@ import dev.vez.client.Settings;
 import dev.vez.client.Snooze;
 import dev.vez.client.VezClient;
 import dev.vez.client.VezException;
+import dev.vez.protos.vez.v1.MessageState;
+import dev.vez.protos.vez.v1.PeekMessagesRequest;
+import dev.vez.protos.vez.v1.PeekedMessage;
+import dev.vez.protos.vez.v1.RetryMessagesRequest;
+import dev.vez.protos.vez.v1.StopJobRequest;
 import io.opentelemetry.api.trace.Span;
 import io.opentelemetry.api.trace.SpanContext;
 import io.opentelemetry.api.trace.TraceFlags;
@@ -57,6 +62,7 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.event.Level;
 
@@ -132,14 +138,47 @@ final class JavaDriver {
       }
       case "cancel_all" -> say(Map.of("cancelled_all", client.cancelAll(queue, tenant)));
       case "stop_job" -> {
-        client.stopJob(queue, text(command, "id"), flag(command, "drop"));
+        client
+            .admin(client.cells().cellOf(queue, ""))
+            .stopJob(
+                StopJobRequest.newBuilder()
+                    .setQueue(queue)
+                    .setMessageId(text(command, "id"))
+                    .setDrop(flag(command, "drop"))
+                    .build());
         say(Map.of("stopping", text(command, "id")));
+      }
+      case "declare_schedules" -> {
+        client.declareSchedules(queue, members(command).toList());
+        say(Map.of("declared", queue));
+      }
+      case "retry" -> {
+        var request = RetryMessagesRequest.newBuilder().setQueue(queue).setTenant(tenant).build();
+        say(Map.of("retried", client.admin().retryMessages(request).getRetried()));
+      }
+      case "list_schedules" -> {
+        var request =
+            PeekMessagesRequest.newBuilder()
+                .setQueue(queue)
+                .setTenant(tenant)
+                .setState(MessageState.MESSAGE_STATE_RECURRING)
+                .build();
+        var found = client.admin().peekMessages(request).getMessagesList();
+        say(Map.of("schedules", found.stream().map(PeekedMessage::getUniqueKey).toList()));
       }
       case "batch" -> batch(client, queue, command);
       case "lookup" -> lookup(client, queue, command);
       case "consume" -> consume(client, queue, command);
       default -> publish(client, queue, command);
     }
+  }
+
+  private static Stream<Message> members(Struct command) {
+    return command.getFieldsOrThrow("members").getListValue().getValuesList().stream()
+        .map(Value::getStructValue)
+        .map(
+            each ->
+                withOptions(Message.of(text(each, "queue"), text(each, "payload")), headers(each)));
   }
 
   private static void batch(VezClient client, String queue, Struct command) {
@@ -149,14 +188,7 @@ final class JavaDriver {
             withOptions(Message.of(queue, text(command, "payload")), headers),
             millis(headers, "batch_timeout_ms", 3_600_000),
             batch -> {
-              for (Value each :
-                  command.getFieldsOrThrow("members").getListValue().getValuesList()) {
-                Struct member = each.getStructValue();
-                batch.publish(
-                    withOptions(
-                        Message.of(text(member, "queue"), text(member, "payload")),
-                        headers(member)));
-              }
+              members(command).forEach(batch::publish);
               if (flag(command, "cancels")) {
                 var _ =
                     client.cancel(
@@ -337,6 +369,8 @@ final class JavaDriver {
             job.progress(String.class).orElse(""),
             "counts",
             textOf(job.counts())));
+    started.put(
+        "run", job.plannedAt().map(at -> job.schedule() + " " + at.getEpochSecond()).orElse(""));
     say(started);
     addEffects(job, name);
     while (STARTED.get() < Integer.parseInt(headers.getOrDefault("together", "0"))) {

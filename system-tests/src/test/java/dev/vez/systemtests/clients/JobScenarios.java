@@ -521,6 +521,69 @@ abstract class JobScenarios {
     }
   }
 
+  /** With cells, the tenants a and acme are apart, so one cell gets an empty declaration. */
+  @ParameterizedTest
+  @MethodSource("languages")
+  void shouldEndOnlyDeclaredSchedulesThatAreNoLongerDeclared(Language language) throws Exception {
+    ScenarioQueue queue = new ScenarioQueue(suite, language, "declared", Map.of());
+    queue.publish("own", hourly("a", "own"));
+    queue.declareSchedules(queue.member(hourly("a", "gone")), queue.member(hourly("acme", "old")));
+    assertThat(queue.schedulesOf("a")).containsExactlyInAnyOrder("own", "gone");
+
+    queue.declareSchedules(queue.member(hourly("acme", "renamed")));
+
+    for (Map<String, ?> invalid :
+        List.of(
+            queue.member(Map.of("tenant", "a", "unique_key", "job")),
+            Map.of("queue", "other", "payload", "x", "headers", hourly("a", "n")))) {
+      assertThat(ClientDriver.text(queue.declareSchedules(invalid), "rejected"))
+          .isEqualTo("INVALID_ARGUMENT");
+    }
+    assertThat(queue.schedulesOf("a")).containsExactly("own");
+    assertThat(queue.schedulesOf("acme")).containsExactly("renamed");
+  }
+
+  private static Map<String, String> hourly(String tenant, String key) {
+    return Map.of("tenant", tenant, "unique_key", key, "every_ms", HOUR);
+  }
+
+  @ParameterizedTest
+  @MethodSource("languages")
+  void shouldTellARunItsScheduleAndPlannedTime(Language language) throws Exception {
+    ScenarioQueue queue = new ScenarioQueue(suite, language, "planned", Map.of());
+    queue.declareSchedules(queue.member("run", Map.of("unique_key", "often", "every_ms", "1000")));
+    Conditions.await(() -> queue.peek().stream().anyMatch(PeekedMessage::hasRun));
+    PeekedMessage run = queue.peek().stream().filter(PeekedMessage::hasRun).findAny().orElseThrow();
+
+    queue.consume(1);
+
+    queue.awaitStart("run");
+    queue.declareSchedules();
+    assertThat(queue.started("run")).startsWith("often " + run.getRun().getPlannedMs() / 1_000);
+  }
+
+  // Managing jobs
+
+  @ParameterizedTest
+  @MethodSource("languages")
+  void shouldRetryTheJobsOfOneTenant(Language language) throws Exception {
+    ScenarioQueue queue = new ScenarioQueue(suite, language, "retry-now", Map.of());
+    Map<String, String> failing = Map.of("verdict", "retry_after", "verdict_ms", HOUR);
+    queue.publishMany("a", 2, failing);
+    queue.publishMany("b", 1, failing);
+    queue.consume(2);
+    Conditions.await(
+        () ->
+            queue.peek().stream()
+                .allMatch(each -> each.getState() == MessageState.MESSAGE_STATE_RETRYING));
+
+    Struct answer = queue.driver.ask(Map.of("do", "retry", "queue", queue.name, "tenant", "a"));
+
+    assertThat(answer.getFieldsOrThrow("retried").getNumberValue()).isEqualTo(2);
+    Conditions.await(() -> queue.starts().size() >= 5);
+    assertThat(queue.tenantsStarted()).containsExactlyInAnyOrder("a", "a", "a", "a", "b");
+  }
+
   // Results and progress
 
   @ParameterizedTest

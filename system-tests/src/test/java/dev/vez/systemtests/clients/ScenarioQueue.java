@@ -123,6 +123,16 @@ final class ScenarioQueue {
     return driver.ask(command);
   }
 
+  Struct declareSchedules(Object... members) {
+    return driver.ask(
+        Map.of("do", "declare_schedules", "queue", name, "members", List.of(members)));
+  }
+
+  List<String> schedulesOf(String tenant) {
+    return ClientDriver.list(
+        driver.ask(Map.of("do", "list_schedules", "queue", name, "tenant", tenant)), "schedules");
+  }
+
   Map<String, String> lookup(String message, int waitMillis) {
     Map<String, String> status = new HashMap<>();
     driver

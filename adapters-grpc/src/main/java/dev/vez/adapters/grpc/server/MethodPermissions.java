@@ -74,7 +74,6 @@ final class MethodPermissions {
           entry(VezServiceGrpc.getLookupMethod(), Requirement.KEY),
           entry(VezServiceGrpc.getCloseBatchMethod(), Requirement.KEY),
           entry(VezServiceGrpc.getCancelAllMethod(), Requirement.ANY_ADMIN),
-          entry(VezServiceGrpc.getStopJobMethod(), Requirement.ANY_ADMIN),
           entry(VezServiceGrpc.getPublishMessagesMethod(), Requirement.KEY),
           entry(VezServiceGrpc.getReceiveMethod(), Requirement.KEY),
           entry(VezServiceGrpc.getSettleMessagesMethod(), Requirement.KEY),

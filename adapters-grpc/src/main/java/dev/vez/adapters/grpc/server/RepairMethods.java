@@ -114,7 +114,7 @@ final class RepairMethods {
     return by.maintenance().retry(request.getQueue(), filter);
   }
 
-  static CompletionStage<Result<Done>> stopJob(StopJobRequest request, CallScope by) {
+  private static CompletionStage<Result<Done>> stopJob(StopJobRequest request, CallScope by) {
     return MessageId.parse(request.getMessageId())
         .map(id -> by.maintenance().stopJob(request.getQueue(), id, request.getDrop()))
         .orElseGet(RepairMethods::invalidId);

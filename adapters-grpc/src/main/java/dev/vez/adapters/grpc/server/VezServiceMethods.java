@@ -37,8 +37,6 @@ import dev.vez.protos.vez.v1.PublishResponse;
 import dev.vez.protos.vez.v1.ReceiveRequest;
 import dev.vez.protos.vez.v1.SettleRequest;
 import dev.vez.protos.vez.v1.SettleResponse;
-import dev.vez.protos.vez.v1.StopJobRequest;
-import dev.vez.protos.vez.v1.StopJobResponse;
 import dev.vez.protos.vez.v1.VezServiceGrpc;
 import io.grpc.Context;
 import io.grpc.ServerServiceDefinition;
@@ -113,11 +111,6 @@ final class VezServiceMethods {
                 (request, by) ->
                     by.maintenance().cancelAll(request.getQueue(), request.getTenant()),
                 messages -> CancelAllResponse.newBuilder().setCancelled(messages).build())
-            .unary(
-                VezServiceGrpc.getStopJobMethod(),
-                byQueue(StopJobRequest::getQueue),
-                RepairMethods::stopJob,
-                _ -> StopJobResponse.getDefaultInstance())
             .stream(
                 VezServiceGrpc.getReceiveMethod(),
                 byQueue(ReceiveRequest::getQueue),

@@ -6,7 +6,7 @@
 // 	protoc        v3.21.12
 // source: vez/v1/settings.proto
 
-package proto
+package vezpb
 
 import (
 	protoreflect "google.golang.org/protobuf/reflect/protoreflect"

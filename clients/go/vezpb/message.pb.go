@@ -10,7 +10,7 @@
 // 	protoc        v3.21.12
 // source: vez/v1/message.proto
 
-package proto
+package vezpb
 
 import (
 	protoreflect "google.golang.org/protobuf/reflect/protoreflect"

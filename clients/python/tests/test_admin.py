@@ -1,0 +1,22 @@
+import asyncio
+
+import pytest
+
+import vez
+
+
+@pytest.mark.parametrize("mistake", [{"tenant": None}, {"tennant": "acme"}, {"tenant": 7}])
+def test_wrong_filter_does_not_select_all_messages(client, queue, mistake):
+    client.publish(queue, "x", tenant="zenith")
+    with pytest.raises((TypeError, ValueError)):
+        client.admin.purge_messages(queue=queue, **mistake)
+    assert client.admin.explain(queue=queue).pending == 1
+
+
+def test_change_fails_over_from_a_node_that_is_down(broker, queue):
+    async def purge():
+        async with vez.AsyncClient(f"{broker.address},127.0.0.1:1") as client:
+            return (await client.admin.purge_messages(queue=queue)).purged
+
+    for _ in range(10):  # The first node is random.
+        assert asyncio.run(purge()) == 0

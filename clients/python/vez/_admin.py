@@ -1,0 +1,88 @@
+"""The calls of the service VezAdmin."""
+
+from __future__ import annotations
+
+import re
+from functools import partial
+from typing import TYPE_CHECKING, Any, Callable, Generic, TypeVar
+
+from google.protobuf.descriptor_pb2 import MethodOptions
+
+from . import _errors
+from ._cells import Cell
+from ._errors import VezError
+from ._proto import admin_pb2, settings_pb2
+
+if TYPE_CHECKING:
+    from ._client import Client
+
+_Result = TypeVar("_Result")
+
+_TYPES = {**vars(settings_pb2), **vars(admin_pb2)}
+_METHODS = {
+    re.sub("(?<=.)(?=[A-Z])", "_", each.name).lower(): each
+    for each in admin_pb2.DESCRIPTOR.services_by_name["VezAdmin"].methods
+}
+
+# Only gRPC's text shows that a request never left this process.
+_NOT_SENT = re.compile("failed to connect to all addresses|DNS resolution failed|errors resolving")
+
+
+class Admin(Generic[_Result]):
+    """Has a method for each call of ``VezAdmin``, such as ``retry_messages``. See docs/managing-jobs.md.
+
+    A method takes the request's fields as keyword arguments, and returns the response from ``vez.admin_pb2``. A change
+    is never executed twice: after a broken connection, it raises VezError with the reason ``OUTCOME_UNKNOWN``.
+    """
+
+    def __init__(self, client: Client, run: Callable[[Callable[[], Any]], _Result], cell: str | None = None) -> None:
+        self._client, self._run, self._cell = client, run, cell
+
+    def in_cell(self, name: str) -> Admin[_Result]:
+        """Returns the calls for one cell. By default, the request's ``tenant`` chooses the cell."""
+        if name not in (names := [each.name for each in self._client._cells.all]):
+            raise ValueError(f"Unknown cell {name!r}; the address lists {names}")
+        return Admin(self._client, self._run, name)
+
+    def in_cell_of(self, tenant_or_queue: str) -> Admin[_Result]:
+        """Returns the calls for the cell of a tenant, or of a queue without tenants. It does not filter by tenant."""
+        return self.in_cell(self._client._cells.of("", tenant_or_queue).name)
+
+    def __dir__(self) -> list[str]:
+        return [*super().__dir__(), *_METHODS]
+
+    def __getattr__(self, name: str) -> Callable[..., _Result]:
+        if name not in _METHODS:
+            raise AttributeError(f"VezAdmin has no call {name!r}; see docs/api.md")
+
+        def call(**fields: Any) -> _Result:
+            for field in ("tenant", "lane", "error"):
+                if fields.get(field, "") is None:
+                    raise TypeError(f"{field} must not be None. Omit it to select all messages")
+            method = _METHODS[name]
+            return self._run(partial(self._call, method, _TYPES[method.input_type.name](**fields)))
+
+        return call
+
+    def _call(self, method: Any, request: Any) -> Any:
+        is_read = method.GetOptions().idempotency_level == MethodOptions.NO_SIDE_EFFECTS
+        should_repeat = _errors.is_transient if is_read else _was_not_executed
+        cell, response = self._choose(getattr(request, "tenant", "")), _TYPES[method.output_type.name]
+        try:
+            return self._client._call(cell, f"VezAdmin/{method.name}", request, response, should_repeat)
+        except VezError as error:
+            if error.is_retryable and not should_repeat(error):
+                raise VezError(error.code, f"outcome unknown: {error}", _errors.OUTCOME_UNKNOWN) from None
+            raise
+
+    def _choose(self, tenant: str) -> Cell:
+        cells = self._client._cells
+        if self._cell is not None:
+            return next(each for each in cells.all if each.name == self._cell)
+        if len(cells.all) > 1 and tenant in ("", "default"):
+            raise ValueError("The request has no tenant that chooses a cell. Use admin.in_cell() or in_cell_of()")
+        return cells.of("", tenant)
+
+
+def _was_not_executed(error: VezError) -> bool:
+    return _errors.is_refused_for_now(error) or (error.is_retryable and bool(_NOT_SENT.search(str(error))))
