@@ -79,6 +79,7 @@ public final class Suite extends BaseCommand {
           new ConsumerConcurrency(),
           new Expiry(),
           new DueAtOnce(),
+          new BulkActions(),
           new Queues(),
           new Depth(),
           new Backlog(),
