@@ -146,6 +146,9 @@ class StuckWorkTest {
     assertThat(after(0)).isEqualTo(subject + " is blocked by a message with 11 failed attempts");
     assertThat(explain("acme").problems()).extracting(Problem::lane).containsExactly(lane);
     assertThat(explain("acme").lastStarts()).isEmpty();
+
+    node.accepted(node.engine().maintenance().pauseLane(QUEUE, "acme", lane, DAY));
+    assertThat(kindsAfter(0)).as("paused on purpose").doesNotContain(Kind.BLOCKED);
   }
 
   @Test

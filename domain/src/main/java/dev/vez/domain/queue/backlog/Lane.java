@@ -202,7 +202,7 @@ final class Lane {
         reason,
         waitMicros,
         waitedMillis,
-        next == null ? 0 : next.attempts());
+        next != null && hasRetryPause() ? next.attempts() : 0);
   }
 
   private MessageMetadata next() {

@@ -10,7 +10,6 @@ import dev.vez.domain.queue.state.Flow;
 import dev.vez.domain.queue.state.GroupState;
 import dev.vez.domain.queue.state.MessageQueue;
 import dev.vez.domain.queue.state.QueueTenantSettings;
-import dev.vez.domain.queue.stats.DeliveryStatus.WaitReason;
 import dev.vez.domain.queue.stats.LanePage;
 import dev.vez.domain.queue.stats.Stall;
 import dev.vez.domain.record.DelayedMessageRecord;
@@ -88,9 +87,7 @@ final class StallRules {
   private @Nullable Stall ofBatch(UniqueKeyRecord key, @Nullable BatchRef outer, long nowMicros) {
     KeyState.Batch batch = KeyState.Batch.of(key.state());
     long progressMicros =
-        Math.max(
-            batch.progressMicros() == 0 ? openedMicros(key) : batch.progressMicros(),
-            inherited.getOrDefault(key.message(), 0L));
+        Math.max(batch.progressMicros(), inherited.getOrDefault(key.message(), 0L));
     noteProgress(outer, progressMicros);
     long idleMillis = (nowMicros - progressMicros) / 1_000;
     long leftMillis = (key.place().micros() - nowMicros) / 1_000;
@@ -102,17 +99,6 @@ final class StallRules {
             key.uniqueKey(),
             batch.counts().unfinished(),
             idleMillis);
-  }
-
-  private long openedMicros(UniqueKeyRecord key) {
-    long due = key.place().micros();
-    return group
-        .reader
-        .readDelayed(key.queue(), key.tenant(), due, key.position(), due, 1)
-        .getFirst()
-        .message()
-        .traits()
-        .sinceMicros();
   }
 
   private void noteProgress(@Nullable BatchRef batch, long micros) {
@@ -147,14 +133,12 @@ final class StallRules {
   }
 
   @Nullable Stall ofLane(Flow flow, LanePage.Status lane) {
-    return lane.reason() == WaitReason.LANE_PAUSED
-        ? ofHead(flow, lane.name(), lane.attempts(), lane.waitedMillis())
-        : null;
+    return ofHead(flow, lane.name(), lane.attempts(), lane.waitedMillis());
   }
 
   @Nullable Stall ofFlow(Flow flow, long nowMicros) {
     MessageMetadata head =
-        FlowReader.isPaused(flow) && flow.pending() > 0 ? FlowReader.readNext(flow) : null;
+        flow.limits.hasRetryPause() && flow.pending() > 0 ? FlowReader.readNext(flow) : null;
     return head == null
         ? null
         : ofHead(
@@ -170,15 +154,10 @@ final class StallRules {
         : null;
   }
 
-  /** A timed pause counts as deliberate unless the next message has failed. */
   private static boolean isPausedOnPurpose(Flow flow) {
     QueueTenantSettings settings = flow.queue.tenantSettings;
-    if (settings.isPaused() || settings.get(flow.tenant).isPaused()) {
-      return true;
-    } else if (!FlowReader.isPaused(flow)) {
-      return false;
-    }
-    MessageMetadata head = FlowReader.readNext(flow);
-    return head == null || head.attempts() == 0;
+    return settings.isPaused()
+        || settings.get(flow.tenant).isPaused()
+        || (FlowReader.isPaused(flow) && !flow.limits.hasRetryPause());
   }
 }

@@ -20,7 +20,8 @@ public record LanePage(List<Status> lanes, String next, long total) {
    * @param waitMicros log time until its pause ends or its rate allows a delivery, in microseconds;
    *     0 for other reasons
    * @param waitedMillis how long its next message has been pending; 0 if there is none
-   * @param attempts failed attempts of its next message
+   * @param attempts failed attempts of its next message if the lane waits for its retry; otherwise
+   *     0
    */
   public record Status(
       String name,
