@@ -1,5 +1,7 @@
 package dev.vez.systemtests.http;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
@@ -7,11 +9,13 @@ import com.google.gson.JsonPrimitive;
 import dev.vez.ports.runtime.Conditions;
 import dev.vez.systemtests.harness.Programs;
 import java.io.IOException;
+import java.io.InputStream;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.net.http.WebSocket;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -242,6 +246,27 @@ final class Browser implements AutoCloseable {
     command(
         "Emulation.setEmulatedMedia",
         "{\"features\":[{\"name\":\"prefers-color-scheme\",\"value\":\"%s\"}]}".formatted(scheme));
+  }
+
+  /** Loads axe-core into the current page. */
+  void loadAccessibilityRules() throws IOException {
+    try (InputStream axe = Browser.class.getResourceAsStream("/axe.min.js")) {
+      evaluate(new String(axe.readAllBytes(), StandardCharsets.UTF_8) + "; 0");
+    }
+  }
+
+  /** Requires {@link #loadAccessibilityRules}. */
+  void assertAccessible(String page) {
+    assertThat(
+            evaluate(
+                    """
+                    axe.run().then(({ violations }) => violations
+                        .filter(({ impact }) => ['serious', 'critical'].includes(impact))
+                        .map(({ help, nodes }) => [help, nodes[0].html, nodes[0].failureSummary]))
+                    """)
+                .getAsJsonArray())
+        .as(page)
+        .isEmpty();
   }
 
   /** Returns a picture of the page, as PNG. */

@@ -18,8 +18,6 @@ import dev.vez.systemtests.harness.NewQueue;
 import dev.vez.systemtests.harness.TestClient;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
-import java.io.InputStream;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -223,9 +221,7 @@ final class ConsoleIT {
   }
 
   private static void checkAccessibility(Browser browser) throws IOException {
-    try (InputStream axe = ConsoleIT.class.getResourceAsStream("/axe.min.js")) {
-      browser.evaluate(new String(axe.readAllBytes(), StandardCharsets.UTF_8) + "; 0");
-    }
+    browser.loadAccessibilityRules();
     Map<String, String> pages =
         Map.of(
             "#/", "Throughput, last 3 min",
@@ -244,7 +240,7 @@ final class ConsoleIT {
           (address, text) -> {
             browser.evaluate("location.hash = '%s'; 0".formatted(address));
             browser.await(text);
-            assertNoProblems(browser, address);
+            browser.assertAccessible(address);
             browser.show(360, 800, scheme);
             assertThat(browser.evaluate("document.documentElement.scrollWidth").getAsInt())
                 .as("width of %s on a phone", address)
@@ -262,26 +258,12 @@ final class ConsoleIT {
           """);
       browser.click("Show payload");
       browser.await("\"report\": \\d+");
-      assertNoProblems(browser, "a message");
+      browser.assertAccessible("a message");
     }
     browser.evaluate("location.hash = '#/queues/jobs'; 0");
     browser.click("Pause");
     browser.await("pending messages will wait");
-    assertNoProblems(browser, "a dialog");
-  }
-
-  private static void assertNoProblems(Browser browser, String page) {
-    assertThat(
-            browser
-                .evaluate(
-                    """
-                    axe.run().then(({ violations }) => violations
-                        .filter(({ impact }) => ['serious', 'critical'].includes(impact))
-                        .map(({ help, nodes }) => [help, nodes[0].html, nodes[0].failureSummary]))
-                    """)
-                .getAsJsonArray())
-        .as(page)
-        .isEmpty();
+    browser.assertAccessible("a dialog");
   }
 
   @Test
@@ -397,7 +379,8 @@ final class ConsoleIT {
         api.nackNext("jobs", "'error': '%s', 'permanent': {}".formatted(error));
       }
       browser.open(address(server) + "#/queues/jobs/dead");
-      browser.await("4 dead letters[\\s\\S]+no user 17\\s+default\\s+3\\s+Redrive\\s+timeout");
+      browser.await(
+          "4 dead letters[\\s\\S]+no user 17\\s+default\\s+3\\s+Redrive\\s*Delete\\s+timeout");
 
       browser.click("Redrive: no user *");
       browser.await("Redrive 3 dead letters in jobs.dlq");

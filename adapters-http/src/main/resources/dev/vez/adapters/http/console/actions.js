@@ -27,7 +27,7 @@ export async function learn(queue) {
   permitted = { queue, all, own };
 }
 
-/** Whether the API key is an admin of this queue. Limits, pauses and redrives need an admin of all queues. */
+/** Whether the API key is an admin of this queue. Limits and pauses need an admin of all queues. */
 export const mayChangeQueue = () => isEnabled && permitted.own;
 
 /**
@@ -162,6 +162,17 @@ export const commandFor = ({ queue, tenant, lane, limit }, verb) =>
     .map(argument)
     .join(' ') + option('lane', lane);
 
+/** The request fields that address a peeked batch or schedule. */
+export const keyOf = (queue, { keyTenant, uniqueKey }) => ({ queue, tenant: keyTenant, uniqueKey });
+
+/** A command for a peeked batch or schedule, such as "vez batch close jobs import-7 --tenant acme". */
+export const commandForKey = (command, queue, { keyTenant, uniqueKey }) =>
+  `vez ${command} ${argument(queue)} ${argument(uniqueKey)}${option('tenant', keyTenant)}`;
+
+/** The arguments of a bulk command. */
+const selection = ({ queue, tenant, lane }, error) =>
+  argument(queue) + option('error', error) + option('tenant', tenant) + option('lane', lane);
+
 export const override = (target, change) => call('vez.v1.VezAdmin/Override', { target, ...change });
 
 /** Pauses a queue, a tenant or a shared limit, or ends its pause, even if a worker or script has started it. */
@@ -193,7 +204,7 @@ export function switchPause(target, isPaused) {
 const labelOf = ({ uniqueKey, message }) => uniqueKey || message.id;
 
 /** Tells a running job to stop. */
-export function stop(queue, peeked) {
+export function stop(queue, peeked, { isDropped = false } = {}) {
   const { id } = peeked.message;
   return button('Stop', {
     isOwn: true,
@@ -202,7 +213,7 @@ export function stop(queue, peeked) {
     question: `Stop the job ${labelOf(peeked)}?`,
     details:
       'The handler is asked to stop, which counts as a failed attempt. The lease ends within 30 seconds, even if the handler hangs.',
-    fields: [{ name: 'drop', type: 'checkbox', label: 'Drop the message instead of retrying it' }],
+    fields: [{ name: 'drop', type: 'checkbox', checked: isDropped, label: 'Drop the message instead of retrying it' }],
     command: ({ drop }) => `vez stop ${argument(queue)} ${id}${drop ? ' --drop' : ''}`,
     run: async ({ drop }) => {
       await call('vez.v1.VezAdmin/StopJob', { queue, messageId: id, drop: Boolean(drop) });
@@ -233,8 +244,30 @@ export function retryNow(queue, peeked) {
   });
 }
 
+/** The buttons for a failed message that blocks its lane or tenant. */
+export const unblock = (queue, peeked) => [
+  forMessage('Retry now', queue, peeked, {
+    isOwn: true,
+    question: `Retry the message ${labelOf(peeked)} now?`,
+    details: 'The pause ends, and the message keeps its place.',
+    verb: 'retry',
+    method: 'RetryMessage',
+    result: 'The message is pending.',
+  }),
+  forMessage('Move to dead letters', queue, peeked, {
+    isOwn: true,
+    isDestructive: true,
+    question: `Move the message ${labelOf(peeked)} to the dead letters?`,
+    details: 'The messages behind it overtake it. You can redrive it later.',
+    verb: 'dead-letter',
+    method: 'DeadLetterMessage',
+    result: 'The message is a dead letter.',
+  }),
+];
+
 export const redriveMessage = (queue, peeked, source) =>
   forMessage('Redrive', queue, peeked, {
+    isOwn: true,
     question: `Redrive the dead letter ${labelOf(peeked)} to ${source}?`,
     details: 'Its attempt count is reset.',
     verb: 'redrive',
@@ -243,8 +276,7 @@ export const redriveMessage = (queue, peeked, source) =>
   });
 
 const DELETION = {
-  MESSAGE_STATE_RECURRING: 'This ends the schedule. A run that was already published continues.',
-  MESSAGE_STATE_WAITING_FOR_BATCH: 'The follow-up will never run. The members of its batch continue.',
+  MESSAGE_STATE_RECURRING: 'This ends the schedule. A pending or running run continues.',
   CANCELLING: 'This frees the key of the cancelled batch. Members that have not been dropped yet will run.',
 };
 
@@ -300,16 +332,84 @@ export const purge = (target, shown, noun = 'message') =>
             : 'This cannot be undone.',
       };
     },
-    command: () =>
-      `vez queue purge ${argument(target.queue)}${option('tenant', target.tenant)}${option('lane', target.lane)}`,
+    command: () => `vez queue purge ${selection(target)}`,
     run: async () => {
       const { purged } = await callForLong('vez.v1.VezAdmin/PurgeMessages', target);
       return `${messages(purged, target, noun)} deleted.`;
     },
   });
 
-/** A dry run cannot filter by error or source, so the console counts by reading up to this many pages of 100. */
+/** A dry run cannot filter by lane, error or source, so the console counts by reading up to this many pages of 100. */
 const COUNTED_PAGES = 100;
+
+/** Counts the messages of a target that are in a state and, optionally, have a pattern of errors. */
+async function countMatches(target, state, error) {
+  const only = each => error == null || each.errorPattern === error;
+  const request = { ...target, state: 'MESSAGE_STATE_' + state };
+  const { messages: found, nextPageToken } = await peek(request, { wanted: Infinity, pages: COUNTED_PAGES, only });
+  return { total: found.length, atLeast: nextPageToken ? 'at least ' : '', isFinal: true };
+}
+
+const onlyWith = error => (error == null ? '' : `Only messages with the error “${error}”. `);
+
+/** Ends the retry delays in a queue, tenant or lane; with `error`, only of messages with this pattern of errors. */
+export const retryAll = (target, error) =>
+  button(error == null ? 'Retry all' : 'Retry', {
+    isOwn: true,
+    name: error == null ? undefined : `Retry: ${error}`,
+    count: async () => {
+      const found =
+        error == null && !target.lane
+          ? { total: number((await currentCounts(target)).retrying), atLeast: '' }
+          : await countMatches(target, 'RETRYING', error);
+      return {
+        ...found,
+        question: `Retry ${found.atLeast}${messages(found.total, target)} now?`,
+        details: `${onlyWith(error)}Limits still apply. If the cause persists, each message uses up another attempt.`,
+      };
+    },
+    ...retryOf(target, error),
+  });
+
+const retryOf = (target, error) => ({
+  command: () => `vez retry ${selection(target, error)}`,
+  run: async () => {
+    const { retried } = await callForLong('vez.v1.VezAdmin/RetryMessages', { ...target, error });
+    return `${messages(retried, target)} retried.`;
+  },
+});
+
+/** "Retry all" for a summary page, if anything awaits a retry. The broker does not count blocked lanes. */
+export const retryIfNeeded = (target, retrying, problems = []) =>
+  problems.some(({ kind }) => kind === 'PROBLEM_KIND_BLOCKED')
+    ? button('Retry all', {
+        isOwn: true,
+        question: `Retry all failed messages of ${nameOf(target)} now?`,
+        details: 'This includes the first message of each blocked lane or tenant.',
+        ...retryOf(target),
+      })
+    : retrying > 0 && retryAll(target);
+
+/** Deletes the dead letters of a lane, or those with a pattern of errors. */
+export const deleteLetters = (target, error) =>
+  button(error == null ? 'Delete dead letters' : 'Delete', {
+    isOwn: true,
+    isDestructive: true,
+    name: error == null ? undefined : `Delete: ${error}`,
+    count: async () => {
+      const found = await countMatches(target, 'PENDING', error);
+      return {
+        ...found,
+        question: `Delete ${found.atLeast}${messages(found.total, target, 'dead letter')}?`,
+        details: `${onlyWith(error)}Matching dead letters that arrive before you confirm are deleted too. This cannot be undone.`,
+      };
+    },
+    command: () => `vez queue purge ${selection(target, error)}`,
+    run: async () => {
+      const { purged } = await callForLong('vez.v1.VezAdmin/PurgeMessages', { ...target, error });
+      return `${messages(purged, target, 'dead letter')} deleted.`;
+    },
+  });
 
 const RATE = {
   name: 'rate',
@@ -322,11 +422,12 @@ const RATE = {
 
 /**
  * Redrives dead letters to their source queues. Moves at most the number shown in the dialog, so newer ones stay.
- * @param target the dead-letter queue, and optionally a tenant
+ * @param target the dead-letter queue, and optionally a tenant and a lane
  * @param error only moves dead letters with this pattern of errors; undefined for all
  */
 export function redrive(target, error) {
-  const request = { deadLetterQueue: target.queue, tenant: target.tenant, error };
+  const request = { deadLetterQueue: target.queue, tenant: target.tenant, lane: target.lane, error };
+  const hasDryRun = error == null && !target.lane && isForDeadLetters(target.queue);
   const countAll = async () => {
     const { redriven } = await call('vez.v1.VezAdmin/Redrive', { ...request, dryRun: true });
     return { total: number(redriven), which: '' };
@@ -340,13 +441,13 @@ export function redrive(target, error) {
       { ...target, state: 'MESSAGE_STATE_PENDING' },
       { wanted: Infinity, pages: COUNTED_PAGES, only },
     );
-    const which = error == null ? '' : `Only messages with the error “${error}”. `;
-    return { total: found.length, which: which + (nextPageToken ? 'More may remain afterwards. ' : '') };
+    return { total: found.length, which: onlyWith(error) + (nextPageToken ? 'More may remain afterwards. ' : '') };
   };
   return button(error == null ? 'Redrive all' : 'Redrive', {
+    isOwn: true,
     name: error == null ? undefined : `Redrive: ${error}`,
     count: async () => {
-      const { total, which } = await (error == null && isForDeadLetters(target.queue) ? countAll() : countByReading());
+      const { total, which } = await (hasDryRun ? countAll() : countByReading());
       return {
         total,
         isFinal: true,
@@ -356,10 +457,7 @@ export function redrive(target, error) {
     },
     fields: [RATE],
     command: ({ total, rate }) =>
-      `vez redrive ${argument(target.queue)}` +
-      Object.entries({ error, tenant: target.tenant, count: total, rate: rate || null })
-        .map(pair => option(...pair))
-        .join(''),
+      `vez redrive ${selection(target, error)}${option('count', total)}${option('rate', rate || null)}`,
     run: async ({ total, rate }) => {
       const { redriven } = await callForLong('vez.v1.VezAdmin/Redrive', {
         ...request,

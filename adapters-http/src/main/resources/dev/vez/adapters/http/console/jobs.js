@@ -58,18 +58,18 @@ export function members({ unfinished, succeeded, failed, dropped } = {}) {
   );
 }
 
-function batchStatus({ state, counts, closed }) {
-  if (state === 'JOB_STATE_CANCELLING') return 'the batch holds its key until its last member has ended';
-  if (state === 'JOB_STATE_WAITING_FOR_BATCH')
+function batchStatus({ state, counts = {}, closed, cancelled }) {
+  if (cancelled) return 'the batch holds its key until its last member has ended';
+  if (state === 'MESSAGE_STATE_WAITING_FOR_BATCH')
     return closed ? 'the batch is closed' : 'the producer has not closed the batch yet';
   return counts.allSucceeded ? 'all succeeded' : 'not all succeeded';
 }
 
-/** The section about the batch of a follow-up. */
-export const batch = ({ state, counts = {}, closed }) =>
+/** The section about the batch of a follow-up, from the peeked message while it waits, and then from `lookup`. */
+export const batch = ({ counts = {}, ...status }) =>
   section(
     'Batch members',
-    state && batchStatus({ state, counts, closed }),
+    batchStatus({ counts, ...status }),
     facts(
       ...['unfinished', 'succeeded', 'failed', 'dropped'].map(name => [
         count(counts[name]),

@@ -1,11 +1,12 @@
 // The lanes of a tenant, and what each of them waits for.
-import { call, read } from './api.js';
-import { button, commandFor, nameOf, purge } from './actions.js';
-import { laneStatus } from './counts.js';
+import { call, orElse, read } from './api.js';
+import { button, commandFor, deleteLetters, nameOf, purge, redrive, retryAll, unblock } from './actions.js';
+import { deadLetterQueueOf, laneStatus } from './counts.js';
 import { h } from './dom.js';
-import { LISTS, pageOfList, readPage } from './lists.js';
+import { DEAD, LISTS, messageTable, pageOfList, readPage } from './lists.js';
 import { figure, nothing, pager, section, table, title } from './parts.js';
-import { count, counted, duration, isHeld, linkTo, millis, number, query, reason, soon } from './text.js';
+import { count, counted, duration, isBlocked, isHeld, linkTo, linkToMessage } from './text.js';
+import { millis, number, query, reason, soon } from './text.js';
 
 const EXCERPT_ROWS = 10;
 
@@ -42,10 +43,11 @@ export async function lanes(target, { page }) {
   ];
 }
 
-/** The page of one lane, with its pending messages. */
+/** The page of one lane, with its pending, retrying and dead messages. */
 export async function lane(target, options) {
   const status = await laneStatus(target);
   const address = linkTo(target, 'lanes', target.lane);
+  const letters = { ...target, queue: await deadLetterQueueOf(target.queue) };
   return [
     title(
       `The lane ${target.lane} ${reason(status)}${soon(status)}`,
@@ -53,9 +55,45 @@ export async function lane(target, options) {
       switchPause(target, status),
       purge(target, status),
     ),
+    isBlocked(status) && (await blockingMessage(target)),
+    await failed('Retrying messages', target, LISTS.retrying, retryAll(target)),
+    await failed('Dead letters', letters, DEAD, redrive(letters), deleteLetters(letters)),
     number(status.pending) > 0 &&
       pageOfList(target, LISTS.pending, await readPage(target, LISTS.pending, options.page), address, options),
   ];
+}
+
+/** The section about the first message of a paused lane or tenant; false unless that message has failed. */
+export async function blockingMessage(target) {
+  const [first] = (await readPage(target, LISTS.pending, undefined, 1)).messages;
+  return (
+    first?.message.metadata.attempts > 0 &&
+    section(
+      'First message',
+      'the others wait for its next attempt',
+      h('p', { class: 'error' }, first.error),
+      h(
+        'div',
+        { class: 'controls' },
+        unblock(target.queue, first),
+        h('a', { href: linkToMessage(target.queue, first) }, 'Show message'),
+      ),
+    )
+  );
+}
+
+/** A section with the first retrying or dead messages of a lane, and buttons for all of them; false if none is found. */
+async function failed(heading, target, kind, ...repairs) {
+  const { messages } = await readPage(target, kind).catch(orElse({ messages: [] }));
+  return (
+    messages.length > 0 &&
+    section(
+      heading,
+      messages.length > EXCERPT_ROWS && `the first ${EXCERPT_ROWS}`,
+      messageTable(target, kind, messages.slice(0, EXCERPT_ROWS)),
+      h('div', { class: 'controls' }, repairs),
+    )
+  );
 }
 
 function laneTable(tenant, lanes) {
@@ -73,7 +111,7 @@ function laneTable(tenant, lanes) {
 const DURATION = { name: 'time', label: 'Duration', value: '10m', required: true, hint: 'such as 30s or 2h, up to 7d' };
 
 function switchPause(target, status) {
-  const isPaused = status.reason === 'WAIT_REASON_LANE_PAUSED';
+  const isPaused = status.reason === 'WAIT_REASON_LANE_PAUSED' && !isBlocked(status);
   const verb = isPaused ? 'Resume' : 'Pause';
   return button(verb, {
     isOwn: true,

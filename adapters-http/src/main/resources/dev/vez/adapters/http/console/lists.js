@@ -1,10 +1,13 @@
 // The messages of a queue or tenant in one state.
-import { peek } from './api.js';
-import { redriveMessage, retryNow, stop } from './actions.js';
+import { peek, read } from './api.js';
+import { redriveMessage, retryAll, retryNow, stop } from './actions.js';
 import { countsOf } from './counts.js';
 import { h } from './dom.js';
+import { byError } from './errors.js';
 import { members, ruleOf, runTime } from './jobs.js';
 import { figure, nothing, pager, section, table, tabs, title } from './parts.js';
+import { otherProblems } from './problems.js';
+import { scheduleRepairs } from './schedules.js';
 import { age, count, counted, duration, isForDeadLetters, link, linkTo, linkToMessage, number } from './text.js';
 import { query, sourceOf, time, workerName } from './text.js';
 
@@ -78,6 +81,7 @@ export const LISTS = {
         'figure',
         each => figure(each.counts?.[name.toLowerCase()], { class: name === 'Failed' && 'critical' }),
       ]),
+      ['Idle for', 'figure', each => duration(each.idleMs)],
       ['Times out in', 'figure', dueIn],
     ],
   },
@@ -86,11 +90,12 @@ export const LISTS = {
     state: 'RECURRING',
     noun: ['recurring schedule'],
     order: 'Times are in your local time zone.',
-    columns: () => [
+    columns: queue => [
       ['Rule', 'reason', each => h('code', {}, ruleOf(each.repeat))],
-      ['Next run', 'figure', each => runTime(each.nextRunMs)],
+      ['Next run', 'figure', each => (each.paused ? 'paused' : runTime(each.nextRunMs))],
       ['Last run', 'figure', each => runTime(each.lastRunMs) ?? nothing()],
-      ['Skipped runs', 'figure', each => figure(each.skippedRuns, { class: 'alarm' })],
+      ['Skipped runs', 'figure', each => figure(each.skippedRuns, { class: each.skippedInRow > 1 && 'alarm' })],
+      actions(each => scheduleRepairs(queue, each)),
     ],
   },
 };
@@ -120,10 +125,14 @@ function messageLink(queue, each) {
   return h('a', { class: label === each.message.id && 'id', href: linkToMessage(queue, each) }, label);
 }
 
-function messageTable({ queue, tenant, lane }, { columns }, messages) {
+export function messageTable({ queue, tenant, lane }, { columns }, messages) {
   const linked = (text, href) => (text ? h('a', { href: href(text) }, text) : nothing());
   const tenantOf = ({ message }) => linked(message.metadata.tenant, name => linkTo({ queue, tenant: name }));
   const source = each => linked(sourceOf(queue, each), name => link('queues', name));
+  const laneOf = each => {
+    const owner = { queue: sourceOf(queue, each) ?? queue, tenant: each.message.metadata.tenant };
+    return linked(each.message.metadata.lane, name => linkTo(owner, 'lanes', name));
+  };
   const hasContent = ([, , cellOf]) => messages.map(cellOf).some(cell => cell && cell.className !== 'nothing');
   return table(
     messages,
@@ -133,7 +142,7 @@ function messageTable({ queue, tenant, lane }, { columns }, messages) {
       ['Type', 'name', each => each.message.type ?? nothing()],
       tenant == null && ['Tenant', 'name', tenantOf],
       !isForDeadLetters(queue) && ['Source', 'name', source],
-      !lane && ['Lane', 'name', each => each.message.metadata.lane ?? nothing()],
+      !lane && ['Lane', 'name', laneOf],
       ...columns(queue),
     ].filter(column => column && hasContent(column)),
   );
@@ -160,11 +169,22 @@ export async function list(target, name, options) {
   const counts = await countsOf(target);
   const total = number(counts[name]);
   const order = (target.tenant == null && name !== 'running' ? 'Ordered by tenant. ' : '') + kind.order;
+  const canRetry = name === 'retrying' && total > 0;
+  const repairs = error => retryAll(target, error);
   return [
-    title(counted(total, ...kind.noun).replace(/^0/, 'No'), total > 0 && order),
+    title(counted(total, ...kind.noun).replace(/^0/, 'No'), total > 0 && order, canRetry && retryAll(target)),
+    name === 'retrying' && (await blockedMessages(target)),
     tabs(target, counts, name),
+    canRetry && (await byError(target, kind.state, total, { queue: target.queue, page: name, repairs })),
     total > 0 && pageOfList(target, kind, await readPage(target, kind, options.page), linkTo(target, name), options),
   ];
+}
+
+/** An ordered message awaits its retry as a pending message, so the list of retries links to it. */
+async function blockedMessages(target) {
+  const { problems = [] } = await read('vez.v1.VezAdmin/Explain', target, AGE_MS);
+  const blocked = problems.filter(({ kind }) => kind === 'PROBLEM_KIND_BLOCKED');
+  return otherProblems({ queue: target.queue }, blocked);
 }
 
 /** The beginning of a list, as a section of a tenant's page; false if it is empty. */

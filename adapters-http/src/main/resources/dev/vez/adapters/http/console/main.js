@@ -9,7 +9,7 @@ import { lane, lanes } from './lanes.js';
 import { deadLetters } from './letters.js';
 import { limit, limits } from './limits.js';
 import { list, LISTS } from './lists.js';
-import { example, message } from './message.js';
+import { example, message, withKey } from './message.js';
 import { overview } from './overview.js';
 import { title } from './parts.js';
 import { queue } from './queue.js';
@@ -64,6 +64,7 @@ function route(address) {
 /** Returns the title and the loader of a page of a queue or tenant. */
 function pageOf(target, [part, id], options) {
   if (part === 'messages') return ['Message', () => message(target, id, options.place)];
+  if (part === 'keys') return ['Message', () => withKey(target, id)];
   if (part === 'errors') return ['Error', () => example(target, id)];
   if (part === 'results') return ['Result', async () => outcome(id, await lookup(target, id))];
   if (part === 'lanes')

@@ -1,12 +1,15 @@
 // One message: where it is, which worker runs it, and why it has failed.
 import { call, orElse, peek } from './api.js';
 import { deleteMessage, retryNow, stop } from './actions.js';
+import { batchRepairs, unfinishedMembers } from './batches.js';
 import { deadLetterQueueOf } from './counts.js';
 import { h } from './dom.js';
 import { batch, data, hasEnded, keyAndId, lookup, outcome, ruleOf, runTime } from './jobs.js';
 import { ownHeaders, redriveIfDead } from './lists.js';
 import { facts, section, table, title } from './parts.js';
-import { age, bytes, count, decode, duration, linkToMessage, sourceOf, time, workerName } from './text.js';
+import { scheduleRepairs, unfinishedRun } from './schedules.js';
+import { age, bytes, count, decode, duration, linkToKey, linkToMessage } from './text.js';
+import { sourceOf, stateOf, time, workerName } from './text.js';
 
 const PEEK = 'vez.v1.VezAdmin/PeekMessages';
 
@@ -46,16 +49,37 @@ export async function example(target, pattern) {
   ];
 }
 
+/** Returns the message that has a unique key. Without a tenant, it must have been published without one. */
+async function holderOf(target, uniqueKey) {
+  const { messages = [] } = await call(PEEK, { ...target, uniqueKey }).catch(orElse({}));
+  return messages.find(each => each.keyTenant === target.tenant);
+}
+
+/** The page of whichever message has a unique key, such as a batch or a schedule. */
+export async function withKey(target, uniqueKey) {
+  const found = await holderOf(target, uniqueKey);
+  if (found) return message({ ...target, tenant: found.message.metadata.tenant }, found.message.id, found.place);
+  const status = await lookup(target, uniqueKey);
+  return hasEnded(status)
+    ? outcome(uniqueKey, status)
+    : [title('This message is no longer here', [h('strong', {}, uniqueKey), ' has ended, or was moved or deleted.'])];
+}
+
 /** The message of this page: { id, queue, place, misses, source, handle, payload }. */
 let followed = {};
 addEventListener('hashchange', () => (followed = {}));
 
 const at = async ({ queue, place }, payloads) => (await call(PEEK, { queue, place, payloads })).messages?.[0];
 
-/** Returns the message. If it has left its place, searches its tenant, and then the tenant's dead letters. */
+/** Returns the message. If it has left its place, tries its key, its tenant, and then the tenant's dead letters. */
 async function follow(target, state) {
   const known = state.place && (await at(state));
   if (known?.message.id === state.id) return known;
+  const holder = state.handle && (await holderOf(...state.handle));
+  if (holder?.message.id === state.id) {
+    Object.assign(state, { queue: state.handle[0].queue, place: holder.place });
+    return holder;
+  }
   if (state.misses === SEARCHES) return undefined;
   for (const queue of new Set([state.queue, await deadLetterQueueOf(state.queue), state.source ?? state.queue])) {
     const found = await find({ ...target, queue }, state.id);
@@ -74,6 +98,7 @@ const HEADLINES = {
   WAITING_FOR_BATCH: 'This follow-up is waiting for its batch',
   CANCELLING: 'This batch was cancelled',
   RECURRING: 'This is a recurring schedule',
+  PAUSED: 'This schedule is paused',
 };
 
 const REMAINING = {
@@ -88,7 +113,7 @@ export async function message(target, id, place) {
   const found = await follow(target, mine);
   if (found?.uniqueKey) {
     const queue = sourceOf(mine.queue, found) ?? mine.queue;
-    mine.handle ??= [{ queue, tenant: found.message.tenant }, found.uniqueKey];
+    mine.handle ??= [{ queue, tenant: found.keyTenant }, found.uniqueKey];
   }
   const latest = mine.handle ? await lookup(...mine.handle) : {};
   const status = latest.messageId === id ? latest : {}; // A newer message may have taken the key.
@@ -97,29 +122,32 @@ export async function message(target, id, place) {
     return [title('This message is no longer here', [h('code', {}, id), ' has succeeded, or was moved or deleted.'])];
   const { queue } = mine;
   const { headers = {}, metadata, timestamps } = found.message;
-  const state = found.state.replace('MESSAGE_STATE_', '');
+  const state = stateOf(found);
+  const isBatch = state === 'WAITING_FOR_BATCH';
+  const keyLink = (ofQueue, key) => h('a', { href: linkToKey(ofQueue, found.keyTenant, key) }, key);
   const source = state === 'PENDING' ? sourceOf(queue, found) : undefined;
   const isDue = state !== 'SCHEDULED'; // The timestamp of a scheduled message is its due time.
   mine.source = source ?? mine.source;
   return [
     title(
-      source ? 'This message is a dead letter' : HEADLINES[found.cancelled ? 'CANCELLING' : state],
+      source ? 'This message is a dead letter' : HEADLINES[found.cancelled ? 'CANCELLING' : found.paused ? 'PAUSED' : state],
       keyAndId(found.uniqueKey, id),
-      ['RETRYING', 'SCHEDULED'].includes(state) && retryNow(queue, found),
       source && redriveIfDead(queue, found),
-      state === 'RUNNING' ? stop(queue, found) : deleteMessage(queue, found),
+      repairs(queue, found),
     ),
     facts(
       isDue && [age(timestamps.publishedAt), 'since it was published'],
       state === 'RECURRING'
-        ? [count(status.skippedRuns), 'skipped runs']
-        : [
+        ? [count(found.skippedRuns), 'skipped runs']
+        : !isBatch && [
             count(metadata.attempts),
             metadata.attempts === 1 ? 'failed attempt' : 'failed attempts',
             metadata.attempts > 0,
           ],
+      found.skippedInRow > 1 && [count(found.skippedInRow), 'skipped in a row', true],
+      isBatch && [duration(found.idleMs), 'since its last progress'],
       found.worker && [duration(found.worker.runningMs), 'running'],
-      found.remainingMs != null && [duration(found.remainingMs), REMAINING[state] ?? 'until it is due'],
+      found.remainingMs != null && !found.paused && [duration(found.remainingMs), REMAINING[state] ?? 'until it is due'],
       found.expiresInMs != null && [duration(found.expiresInMs), 'until it expires'],
     ),
     (found.error || found.stackTrace) &&
@@ -130,16 +158,20 @@ export async function message(target, id, place) {
         found.stackTrace && h('pre', { tabindex: 0 }, found.stackTrace),
       ),
     data('Progress', status.progress),
-    (status.counts || state === 'WAITING_FOR_BATCH') && batch(status),
+    isBatch ? [batch(found), await unfinishedMembers(queue, found)] : status.counts && batch(status),
+    await unfinishedRun(queue, found),
     attempts(headers),
     pairs(
       'Details',
       [
         ['Type', found.message.type],
         ['Unique key', found.uniqueKey],
-        ['Rule', status.repeat && ruleOf(status.repeat)],
-        ['Next run', runTime(status.nextRunMs)],
-        ['Last run', runTime(status.lastRunMs)],
+        ['Rule', found.repeat && ruleOf(found.repeat)],
+        ['Next run', !found.paused && runTime(found.nextRunMs)],
+        ['Last run', runTime(found.lastRunMs)],
+        ['Schedule', found.run && keyLink(source ?? queue, found.run.schedule)],
+        ['Planned for', runTime(found.run?.plannedMs)],
+        ['Batch', found.batch?.queue && keyLink(found.batch.queue, found.batch.uniqueKey)],
         ['Queue', queue],
         ['Source', source],
         ['Tenant', metadata.tenant],
@@ -162,6 +194,23 @@ export async function message(target, id, place) {
         : h('pre', { tabindex: 0 }, mine.payload),
     ),
   ];
+}
+
+function repairs(queue, found) {
+  const remove = deleteMessage(queue, found);
+  switch (stateOf(found)) {
+    case 'RUNNING':
+      return stop(queue, found);
+    case 'RETRYING':
+    case 'SCHEDULED':
+      return [retryNow(queue, found), remove];
+    case 'WAITING_FOR_BATCH':
+      return found.cancelled ? remove : batchRepairs(queue, found);
+    case 'RECURRING':
+      return [scheduleRepairs(queue, found), remove];
+    default:
+      return remove;
+  }
 }
 
 /** A section with names and their values; false if there are none. */

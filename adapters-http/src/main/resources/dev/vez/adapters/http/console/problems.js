@@ -1,7 +1,7 @@
 // The problems that the broker has found in a queue, and the errors of failed attempts.
 import { h } from './dom.js';
 import { section, table, title } from './parts.js';
-import { count, duration, linkTo, number } from './text.js';
+import { count, duration, linkTo, linkToKey, number } from './text.js';
 
 /**
  * For each kind of problem: the page of the queue or tenant that shows its cause, the label of a link to that page, and
@@ -17,12 +17,20 @@ const KINDS = {
   BACKLOG: ['', 'Show queue', 'Add workers, or make the jobs faster.'],
   DEAD_LETTERS: ['dead', 'Show dead letters'],
   RETRYING: ['retrying', 'Show retrying messages'],
+  BLOCKED: ['', 'Show blocking message'],
+  BATCH_STALLED: ['', 'Show batch'],
+  SCHEDULE_SKIPPING: ['', 'Show schedule'],
+  SCHEDULE_OVERDUE: ['settings', 'Show script', 'Check the on_enqueue script, the free disk space and the broker’s log.'],
+  NO_DEAD_LETTER_QUEUE: ['dead', 'Show dead letters', 'Create the dead-letter queue again.'],
+  EXPIRING: ['settings', 'Show settings', 'Add workers, or raise the time to live.'],
 };
 
 /** Returns the address of the page that shows the cause of a problem, a label for it, and advice. */
 export function causeOf({ queue, tenant }, problem) {
   const kind = problem.kind?.replace('PROBLEM_KIND_', '');
   const [page, label, advice] = KINDS[kind] ?? ['', 'Show queue'];
+  if (problem.lane) return { href: linkTo({ queue, tenant: problem.tenant }, 'lanes', problem.lane), label };
+  if (problem.uniqueKey && !page) return { href: linkToKey(queue, problem.tenant, problem.uniqueKey), label };
   // Workers belong to the queue, whichever tenant suffers most.
   const target = advice ? { queue } : { queue, tenant: problem.tenant ?? tenant };
   return { href: page ? linkTo(target, page) : linkTo(target), label, advice };

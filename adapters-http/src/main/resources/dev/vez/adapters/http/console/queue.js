@@ -1,6 +1,6 @@
 // The page of a queue: its problems, its throughput, and why the messages of its tenants wait.
 import { read } from './api.js';
-import { switchPause } from './actions.js';
+import { retryIfNeeded, switchPause } from './actions.js';
 import { assign, colour } from './colours.js';
 import { h } from './dom.js';
 import { facts, figure, nothing, section, table, tabs, title } from './parts.js';
@@ -29,9 +29,12 @@ export async function queue(name) {
   ]);
   const target = { queue: name };
   const [worst, ...problems] = state.problems ?? [];
-  const pause = switchPause(target, state.state === 'QUEUE_STATE_PAUSED');
+  const controls = [
+    retryIfNeeded(target, state.retrying, state.problems),
+    switchPause(target, state.state === 'QUEUE_STATE_PAUSED'),
+  ];
   return [
-    worst ? problemTitle(target, worst, pause) : title(...headline(name, state, waiting), pause),
+    worst ? problemTitle(target, worst, controls) : title(...headline(name, state, waiting), controls),
     otherProblems(target, problems),
     tabs(target, state, ''),
     facts(

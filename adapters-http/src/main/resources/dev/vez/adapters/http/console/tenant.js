@@ -1,9 +1,9 @@
 // One tenant of a queue: what it waits for, when its messages will start, and its running jobs.
 import { read } from './api.js';
-import { cancelAll, purge, switchPause } from './actions.js';
+import { cancelAll, purge, retryIfNeeded, switchPause } from './actions.js';
 import { countsOf } from './counts.js';
 import { h } from './dom.js';
-import { lanesOf, longestWaitInLanes } from './lanes.js';
+import { blockingMessage, lanesOf, longestWaitInLanes } from './lanes.js';
 import { awaitedLimit } from './limits.js';
 import { excerpt } from './lists.js';
 import { facts, tabs, title } from './parts.js';
@@ -21,7 +21,8 @@ export async function tenant(target) {
   const [worst, ...problems] = explained.problems ?? [];
   const isPaused =
     state.reason === 'WAIT_REASON_TENANT_PAUSED' || (settings.overridden?.paused ?? settings.declared?.paused);
-  const controls = [switchPause(target, isPaused), purge(target, state), cancelAll(target, state)];
+  const retry = retryIfNeeded(target, state.retrying, explained.problems);
+  const controls = [retry, switchPause(target, isPaused), purge(target, state), cancelAll(target, state)];
   const details = `It has ${counted(state.pending, 'pending message')} and ${counted(state.running, 'running job')}.`;
   return [
     worst
@@ -39,6 +40,7 @@ export async function tenant(target) {
     ),
     await Promise.all([
       awaitedLimit({ sharedLimit: explained.problems?.find(each => each.sharedLimit)?.sharedLimit, ...state }),
+      explained.problems?.some(each => each.kind === 'PROBLEM_KIND_BLOCKED' && !each.lane) && blockingMessage(target),
       errors(target, explained),
       lanesOf(target),
       excerpt(target, 'running', state),

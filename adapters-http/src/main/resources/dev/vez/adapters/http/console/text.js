@@ -68,8 +68,15 @@ export function decode(base64) {
   }
 }
 
+/** The state of a peeked message without its prefix, such as "RUNNING". */
+export const stateOf = ({ state }) => state.replace('MESSAGE_STATE_', '');
+
+/** Whether a lane waits for the retry of its first message. */
+export const isBlocked = ({ reason, attempts }) => reason === 'WAIT_REASON_LANE_PAUSED' && attempts > 0;
+
 /** Says what a tenant or lane does, without its name: for example "is waiting for its turn". */
 export function reason(status) {
+  if (isBlocked(status)) return `is blocked by a message with ${counted(status.attempts, 'failed attempt')}`;
   switch (status.reason?.replace('WAIT_REASON_', '')) {
     case 'NO_MESSAGES':
       return 'has no pending messages';
@@ -163,6 +170,9 @@ export function query(values) {
   const text = String(new URLSearchParams(Object.entries(values).filter(([, value]) => value)));
   return text && '?' + text;
 }
+
+/** The address of the message that has a unique key. `tenant` is the one with which it was published, if any. */
+export const linkToKey = (queue, tenant, uniqueKey) => linkTo({ queue, tenant }, 'keys', uniqueKey);
 
 /** The address of a peeked message. */
 export const linkToMessage = (queue, { message, place }) =>
