@@ -2,8 +2,10 @@ package dev.vez.systemtests.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 
 import com.google.gson.JsonObject;
+import dev.vez.app.config.Config;
 import dev.vez.app.server.TestConfig;
 import dev.vez.app.server.VezServer;
 import dev.vez.app.tls.GeneratedSecret;
@@ -59,6 +61,7 @@ final class GroupRoutingIT {
   @TempDir private Path folder;
 
   private final List<VezServer> nodes = new ArrayList<>();
+  private final List<Config> configs = new ArrayList<>();
 
   @AfterEach
   void stop() {
@@ -269,6 +272,27 @@ final class GroupRoutingIT {
     }
   }
 
+  @Test
+  @Tag("long")
+  void shouldBecomeReadyAfterEachRestartOfARollingUpdate() {
+    try (ApiClient api = new ApiClient(start(3).httpPort())) {
+      createGroup(api, "{'name': 'billing', 'queues': ['bill*'], 'nodes': [2, 3, 1]}");
+    }
+    nodes.forEach(GroupRoutingIT::awaitReady);
+    for (int i = 0; i < nodes.size(); i++) {
+      nodes.get(i).close();
+      nodes.set(i, VezServer.start(configs.get(i)));
+      awaitReady(nodes.get(i));
+    }
+  }
+
+  private static void awaitReady(VezServer node) {
+    try (ApiClient api = new ApiClient(node.httpPort())) {
+      Conditions.await(
+          "/ready", () -> assertDoesNotThrow(() -> api.get("/ready")).statusCode() == 200);
+    }
+  }
+
   private static void createGroup(ApiClient api, String request) {
     Conditions.await(
         "all nodes to accept replicas",
@@ -312,9 +336,8 @@ final class GroupRoutingIT {
             "cluster.peers=" + (node == 1 ? "" : first),
             "cluster.bind_addr=" + (node == 1 ? first : "127.0.0.1:" + LoopbackPorts.free()));
       }
-      nodes.add(
-          VezServer.start(
-              TestConfig.with(folder.resolve("node-" + node), settings.toArray(String[]::new))));
+      configs.add(TestConfig.with(folder.resolve("node-" + node), settings.toArray(String[]::new)));
+      nodes.add(VezServer.start(configs.getLast()));
     }
     return nodes.getLast();
   }
