@@ -1985,7 +1985,7 @@ export type LaneStatus = {
    */
   waitedMs: number;
   /**
-   * Number of failed attempts of the next message. If the lane is paused, the message is waiting for its retry.
+   * If the lane waits for the retry of its next message, the failed attempts of that message; otherwise 0.
    */
   attempts: number;
 };

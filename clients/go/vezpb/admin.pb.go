@@ -5667,7 +5667,7 @@ type LaneStatus struct {
 	WaitMs *uint64 `protobuf:"varint,5,opt,name=wait_ms,json=waitMs,proto3,oneof" json:"wait_ms,omitempty"`
 	// How long the next message has been pending, in milliseconds; 0 if there is none.
 	WaitedMs uint64 `protobuf:"varint,6,opt,name=waited_ms,json=waitedMs,proto3" json:"waited_ms,omitempty"`
-	// Number of failed attempts of the next message. If the lane is paused, the message is waiting for its retry.
+	// If the lane waits for the retry of its next message, the failed attempts of that message; otherwise 0.
 	Attempts uint32 `protobuf:"varint,7,opt,name=attempts,proto3" json:"attempts,omitempty"`
 }
 
