@@ -16,6 +16,7 @@ final class NextSteps {
     String tenant = option("tenant", problem.getTenant());
     String jobs = word(queue) + tenant + option("lane", problem.getLane());
     String key = word(queue) + " " + word(problem.getUniqueKey()) + tenant;
+    String lane = problem.getLane().isEmpty() ? "" : " " + word(problem.getLane());
     String peek = "Cause:  vez queue peek " + jobs;
     return switch (problem.getKind()) {
       case PROBLEM_KIND_FAILING, PROBLEM_KIND_RETRYING ->
@@ -24,10 +25,7 @@ final class NextSteps {
           List.of(
               peek + " --state pending",
               "Repair: vez retry " + jobs,
-              problem.getLane().isEmpty()
-                  ? "    or: vez message dead-letter " + word(queue) + " MESSAGE_ID"
-                  : "    or: vez lane skip %s %s %s"
-                      .formatted(word(queue), word(problem.getTenant()), word(problem.getLane())));
+              "    or: vez lane skip " + word(queue) + " " + word(problem.getTenant()) + lane);
       case PROBLEM_KIND_BATCH_STALLED ->
           List.of(
               "Cause:  vez batch members " + key,
@@ -36,7 +34,7 @@ final class NextSteps {
               "    or: vez cancel " + key);
       case PROBLEM_KIND_SCHEDULE_SKIPPING ->
           List.of(
-              peek,
+              "Cause:  vez schedule list " + word(queue) + tenant,
               "Repair: vez schedule run " + key,
               "    or: vez stop " + word(queue) + " MESSAGE_ID --drop");
       case PROBLEM_KIND_SCHEDULE_OVERDUE ->
