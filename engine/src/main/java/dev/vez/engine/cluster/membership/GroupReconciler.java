@@ -200,8 +200,10 @@ public final class GroupReconciler {
             view,
             node -> context.members().find(node) != null,
             node -> isRunning(placement.on(node)))
-        .steps()
-        .forEach(each -> steps.add(() -> take(each)));
+        .steps().stream()
+            // A node behind the fence could not serve, and would only hand the leadership back.
+            .filter(each -> !(each instanceof Step.Transfer(var node)) || hasReachedFence(node))
+            .forEach(each -> steps.add(() -> take(each)));
     if (isPreferredReady(placement.preferredLeader(), view, states) && steps.isEmpty()) {
       steps.add(() -> take(new Step.Transfer(placement.preferredLeader())));
     }
