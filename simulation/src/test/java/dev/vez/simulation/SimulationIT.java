@@ -106,7 +106,9 @@ final class SimulationIT {
             // A node joins a restored cluster before its first node has become a member.
             RunPlan.of(45),
             // A node is removed while it is down, and a new group needs its vote.
-            RunPlan.of(131));
+            RunPlan.of(131),
+            // A leader must leave its group while the other nodes are behind the fence.
+            RunPlan.of(1_595));
 
     assertThat(plans).allSatisfy(plan -> assertThat(Simulation.run(plan).violation()).isEmpty());
   }

@@ -35,8 +35,8 @@ import org.slf4j.LoggerFactory;
  * durable {@link ReplicaList} keeps a replica from voting after it has lost its data:
  *
  * <ul>
- *   <li>A replica is listed after its store is created, and before it starts. So a missing store is
- *       damage.
+ *   <li>A replica is listed as active after its store is created, and before it starts. So a
+ *       missing store is damage.
  *   <li>A replica is marked before it is deleted. So a crash cannot leave half of it running.
  *   <li>A directory that is older than the list is ignored. A node can see one after a crash.
  * </ul>
@@ -205,6 +205,8 @@ final class ReplicaHost {
         refuse(new DamagedStoreException("the store of group \"" + group.name() + "\" is missing"));
         return;
       }
+      // After a crash in between, the empty store is deleted, even if the group has left by then.
+      save(list.with(new Replica(number, assigned.since(), State.DELETING), directoryIndex));
       ports.stores().open(number).close();
     }
     if (listed == null) {
