@@ -96,7 +96,9 @@ public final class RaftNetwork {
     if (running.containsKey(nodeId)) {
       world.happened(new Event.Thrown("Node " + nodeId + " deletes the log of a running replica"));
     }
-    if (voters().contains(nodeId) && world.groups().directory().find(world.group()) != null) {
+    if (disks.containsKey(nodeId)
+        && voters().contains(nodeId)
+        && world.groups().directory().find(world.group()) != null) {
       breach("Node " + nodeId + " deletes its log, but is a voter");
     }
     erase(nodeId);
