@@ -23,12 +23,14 @@ import dev.vez.domain.effect.Deliver;
 import dev.vez.domain.effect.Effect;
 import dev.vez.domain.effect.SweepFinished;
 import dev.vez.domain.id.MessageId;
+import dev.vez.domain.id.MessagePosition;
 import dev.vez.domain.id.QueueId;
 import dev.vez.domain.message.BatchCounts;
 import dev.vez.domain.message.BatchRef;
 import dev.vez.domain.message.MessageCursor;
 import dev.vez.domain.message.MessageState;
 import dev.vez.domain.message.NewMessage;
+import dev.vez.domain.message.Place;
 import dev.vez.domain.message.Publication;
 import dev.vez.domain.queue.stats.MessageView;
 import dev.vez.domain.record.FlowRecord;
@@ -195,6 +197,34 @@ class RepairsTest {
     assertThat(group.apply(nack(group.takeDelivered().getFirst(), LATER), change).outcomes())
         .endsWith(new ChangeMessage.EntryFull());
     assertThat(group.outcome(change)).isEqualTo(new ChangeMessage.Changed());
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"", "x"})
+  void shouldNotFindAJobAtThePlaceToWhichTheSameEntryRedrivesIt(String lane) {
+    NewMessage job = job("a", lane);
+    fail(job, new NackVerdict.DeadLetter(), "timeout");
+    MessageView dead = pending(DEAD_LETTERS).getFirst();
+    var redrive =
+        new ChangeMessage(
+            DEAD_LETTERS,
+            job.id(),
+            "a",
+            dead.position(),
+            dead.place(),
+            ChangeMessage.Action.REDRIVE);
+    var guessed =
+        new ChangeMessage(
+            QUEUE,
+            job.id(),
+            "a",
+            new MessagePosition(dead.position().index() + 1, 0),
+            lane.isEmpty() ? Place.PENDING : new Place.InLane(lane),
+            ChangeMessage.Action.DEAD_LETTER);
+
+    assertThat(group.apply(redrive, guessed).outcomes())
+        .containsExactly(new ChangeMessage.Changed(), new ChangeMessage.NotFound());
+    assertThat(group.outcome(guessed)).isEqualTo(new ChangeMessage.Changed());
   }
 
   @Test

@@ -43,7 +43,8 @@ public final class MessageChanges {
     WaitingMessage found = waiting.find(flow, command.place(), command.position());
     if (found == null
         || !found.message().id().equals(command.message())
-        || !found.place().kind().isVisible()) {
+        || !found.place().kind().isVisible()
+        || isNew(found)) {
       return new ChangeMessage.NotFound();
     }
     return switch (command.action()) {
@@ -52,6 +53,15 @@ public final class MessageChanges {
       case DEAD_LETTER -> deadLetter(found);
       case DELETE -> delete(found);
     };
+  }
+
+  /**
+   * Whether this entry has put a message in its place, which a caller can only have guessed. The
+   * store may still lack its payload.
+   */
+  private boolean isNew(WaitingMessage found) {
+    long index = group.entry.index();
+    return found.position().index() == index || found.message().published().index() == index;
   }
 
   private ChangeMessage.Outcome retry(WaitingMessage found) {
