@@ -10,6 +10,7 @@ import dev.vez.client.Cells;
 import dev.vez.protos.vez.v1.ListQueuesRequest;
 import dev.vez.protos.vez.v1.MessageState;
 import dev.vez.protos.vez.v1.PeekMessagesRequest;
+import dev.vez.protos.vez.v1.PeekedMessage;
 import dev.vez.protos.vez.v1.QueueInfo;
 import dev.vez.protos.vez.v1.VezAdminGrpc;
 import java.net.URLEncoder;
@@ -109,8 +110,8 @@ public final class PinsCommand extends BrokerCommand {
         session
             .peek(PeekMessagesRequest.newBuilder().setQueue(queue.getName()).setState(state))
             .filter(each -> !each.getUniqueKey().isEmpty())
-            .map(each -> each.getMessage().getMetadata().getTenant())
-            .forEach(tenant -> keys.add(tenant.equals("default") ? queue.getName() : tenant));
+            .map(PeekedMessage::getKeyTenant)
+            .forEach(tenant -> keys.add(tenant.isEmpty() ? queue.getName() : tenant));
       }
     }
     return keys;

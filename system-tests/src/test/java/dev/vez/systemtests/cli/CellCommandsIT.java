@@ -58,7 +58,8 @@ final class CellCommandsIT {
 
   @Test
   void shouldPinOnlyTenantsThatWouldLoseTheirSchedules() {
-    vez("queue create planned");
+    // The producer's tenant chooses the cell, whatever a script returns.
+    vez("queue create planned --on-enqueue function\ton_enqueue(msg)return{fairness_key='all'}end");
     // Both tenants are in b, and a third cell takes initech.
     vez("publish planned p --tenant acme --unique-key n --every 1h");
     vez("publish planned p --tenant initech --unique-key n --every 1h");
