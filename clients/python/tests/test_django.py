@@ -431,6 +431,18 @@ def postgres():
                 server.send_signal(signal.SIGINT)
 
 
+@pytest.mark.parametrize("backend", ["vez.django.Backend", "vez.django.TestBackend"])
+def test_missing_tenant_fails_before_the_commit(broker, backend):
+    with Tasks(broker, backend) as tasks:
+        declared = default_task_backend.options["queues"][tasks.queue]
+        declared["per_tenant"] = vez.Limits(concurrency=3)
+        with transaction.atomic(), pytest.raises(ValueError, match="add has no tenant"):
+            tasks(add).enqueue(1, 2)
+
+        declared["on_enqueue"] = "function on_enqueue(msg) return { tenant = 'acme' } end"
+        tasks(add).enqueue(1, 2)
+
+
 def test_outbox(python, postgres):
     program = """
         import subprocess
@@ -458,20 +470,23 @@ def test_outbox(python, postgres):
             rolled_back = echo.enqueue("acme")
             transaction.set_rollback(True)
         with transaction.atomic():
+            rejected = echo.using(limits={"undeclared": 1}).enqueue("acme")
             result = echo.enqueue("acme")
         assert (echo.get_result(result.id).status, result.cancel()) == ("READY", "NOT_FOUND")
 
         url = f"postgresql://vez@127.0.0.1:{os.environ['PGPORT']}/postgres"
         subprocess.Popen([os.environ["VEZ"], "relay", "--postgres", url])
         client.consume(queue, echo.get_backend().handle)
-        while not result.is_finished:
-            time.sleep(0.02)
-            result.refresh()
-        print(result.return_value)
+        for each in (result, rejected):
+            while not each.is_finished:
+                time.sleep(0.02)
+                each.refresh()
+        print(result.return_value, rejected.status, rejected.errors[0].traceback)
         rolled_back.refresh()
         """
     output = python(program, PGPORT=str(postgres)).finish(status=1)
     assert "['acme', '7']" in output
+    assert "FAILED The broker rejected the task's row in vez_outbox: INVALID_ARGUMENT: limits" in output
     assert "TaskResultDoesNotExist" in output
 
 

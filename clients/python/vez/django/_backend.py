@@ -24,7 +24,7 @@ from django.utils.crypto import get_random_string
 from django.utils.json import normalize_json
 from django.utils.module_loading import autodiscover_modules, import_string
 
-from .. import _arguments, _message, _middleware
+from .. import _arguments, _message, _middleware, _settings
 from .._errors import VezError
 from .._job import Job, Permanent
 from .._job_type import JobType
@@ -213,11 +213,21 @@ class Backend(BaseTaskBackend):
         job_type = self._job_type(task.module_path, task.queue_name)
         key = options.get("unique_key") or get_random_string(KEY_LENGTH)
         queue, message = _message.encode(job_type.message(payload, **options))
+        if not message.tenant and self._requires_tenant(queue):  # The broker's rejection could come after the commit.
+            raise ValueError(
+                f"{task.module_path} has no tenant, but queue {queue!r} requires one. Pass the argument "
+                f"{self.options['tenant_argument']!r}, call using(tenant=...), or set require_tenant to False in "
+                f"OPTIONS['queues'][{queue!r}]"
+            )
         _message.add_headers(message, self._headers)
         message.unique_key, message.id_as_key = key, False  # The result needs its key before the broker answers.
         result_id = _results.encode_id(task, queue, key, message.tenant)
         fields = {"args": payload["args"], "kwargs": payload["kwargs"], "enqueued_at": timezone.now()}
         return _results.create(task, result_id, **fields), message
+
+    def _requires_tenant(self, queue: str) -> bool:
+        settings = _settings.encode(_settings.QueueSettings, self.options["queues"].get(queue, {}))
+        return settings.require_tenant and not settings.on_enqueue  # A script may set the tenant.
 
     def _bind(self, task: Task, args: Any, kwargs: Any) -> tuple[dict[str, Any], dict[str, Any]]:
         """Returns the payload and the message options for a call."""
@@ -298,9 +308,11 @@ class Backend(BaseTaskBackend):
             raise TaskResultDoesNotExist(result_id)
         status = self._lookup(task.queue_name, key, tenant)
         if status is None and self.options["outbox"]:
-            if _transactions.is_in_outbox(self._connection, task.queue_name, key, tenant):
-                return _results.create(task, result_id)
-            status = self._lookup(task.queue_name, key, tenant)  # The relay may just have published it.
+            row = _transactions.find_in_outbox(self._connection, task.queue_name, key, tenant)
+            if row is None or row.rejection:  # The relay may just have published a row with this key.
+                status = self._lookup(task.queue_name, key, tenant)
+            if row and status is None:
+                return _results.of_outbox_row(task, result_id, row.rejection)
         if status is None:
             raise TaskResultDoesNotExist(result_id)
         return _results.of_status(task, result_id, status)

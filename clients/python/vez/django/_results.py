@@ -21,6 +21,7 @@ from django.tasks.exceptions import TaskResultDoesNotExist
 from django.utils import timezone
 
 from .._client import CancelResult
+from .._errors import VezError
 from .._status import Counts, Status
 
 _HASH_LENGTH = 8
@@ -100,6 +101,14 @@ def of_status(task: tasks.Task, result_id: str, status: Status) -> TaskResult:
     )
     result._update(_return_value=run.get("value"))
     return result
+
+
+def of_outbox_row(task: tasks.Task, result_id: str, rejection: str | None) -> TaskResult:
+    """Returns the result of a task that is still in the outbox."""
+    if rejection is None:
+        return create(task, result_id)
+    error = task_error(VezError, f"The broker rejected the task's row in vez_outbox: {rejection}")
+    return create(task, result_id, status=TaskResultStatus.FAILED, errors=[error])
 
 
 def envelope(stored: object) -> dict[str, Any]:

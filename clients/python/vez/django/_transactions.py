@@ -26,12 +26,18 @@ _INSERT = """
     VALUES (%(queue)s, %(tenant)s, %(type)s, %(payload)s, %(options)s)
 """
 
-# No index has the unique key, so the limit bounds the cost of an unknown ID.
+# No index has the unique key, so the limits bound the cost of an unknown ID. Each branch matches a partial index.
 _FIND = """
-    SELECT 1 FROM (
-        SELECT options FROM vez_outbox
-        WHERE queue = %s AND tenant = %s AND (error IS NULL OR retry_at IS NOT NULL) ORDER BY id DESC LIMIT 10000
-    ) AS newest WHERE position(%s IN options) > 0 LIMIT 1
+    SELECT rejection FROM (
+        (SELECT queue, tenant, options, NULL AS rejection FROM vez_outbox
+         WHERE queue = %(queue)s AND tenant = %(tenant)s AND (error IS NULL OR retry_at IS NOT NULL)
+         ORDER BY id DESC LIMIT 10000)
+        UNION ALL
+        (SELECT queue, tenant, options, error FROM vez_outbox
+         WHERE error IS NOT NULL AND retry_at IS NULL ORDER BY id DESC LIMIT 10000)
+    ) AS newest
+    WHERE queue = %(queue)s AND tenant = %(tenant)s AND position(%(key)s IN options) > 0
+    ORDER BY rejection NULLS FIRST LIMIT 1
 """
 
 
@@ -93,13 +99,22 @@ def insert_into_outbox(connection: Any, queue: str, message: service_pb2.NewMess
         cursor.execute(_INSERT, outbox_row(queue, message))
 
 
-def is_in_outbox(connection: Any, queue: str, key: str, tenant: str) -> bool:
-    """Whether a recent message with this unique key awaits the relay."""
+@dataclass(frozen=True)
+class OutboxRow:
+    """An unpublished message. `rejection` is the broker's error if the row needs repair, or None if it is waiting."""
+
+    rejection: str | None
+
+
+def find_in_outbox(connection: Any, queue: str, key: str, tenant: str) -> OutboxRow | None:
+    """Finds a recent row with this unique key, preferably one that awaits the relay."""
     if "\0" in tenant:  # PostgreSQL rejects such text.
-        return False
+        return None
+    encoded_key = service_pb2.NewMessage(unique_key=key).SerializeToString()
     with connection.cursor() as cursor:
-        cursor.execute(_FIND, [queue, tenant, service_pb2.NewMessage(unique_key=key).SerializeToString()])
-        return cursor.fetchone() is not None
+        cursor.execute(_FIND, {"queue": queue, "tenant": tenant, "key": encoded_key})
+        row = cursor.fetchone()
+    return OutboxRow(*row) if row else None
 
 
 class ImmediateClient(Client):
