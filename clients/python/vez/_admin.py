@@ -56,12 +56,12 @@ class Admin(Generic[_Result]):
             raise AttributeError(f"VezAdmin has no call {name!r}; see docs/api.md")
 
         def call(**fields: Any) -> _Result:
-            for field in ("tenant", "lane", "error"):
-                if fields.get(field, "") is None:
-                    raise TypeError(f"{field} must not be None. Omit it to select all messages")
             method = _METHODS[name]
+            for field, value in fields.items():
+                _check_field(method.input_type, field, value)
             return self._run(partial(self._call, method, _TYPES[method.input_type.name](**fields)))
 
+        call.__name__ = call.__qualname__ = name
         return call
 
     def _call(self, method: Any, request: Any) -> Any:
@@ -82,6 +82,21 @@ class Admin(Generic[_Result]):
         if len(cells.all) > 1 and tenant in ("", "default"):
             raise ValueError("The request has no tenant that chooses a cell. Use admin.in_cell() or in_cell_of()")
         return cells.of("", tenant)
+
+
+def _check_field(request_type: Any, name: str, value: object) -> None:
+    """Protobuf's own errors name neither the field nor the valid choices, and it treats None as an absent filter."""
+    field = request_type.fields_by_name.get(name)
+    if field is None:
+        expected = ", ".join(each.name for each in request_type.fields) or "no arguments"
+        raise TypeError(f"{name}: unknown field. This call takes {expected}")
+    if value is None and name in ("tenant", "lane", "error"):
+        raise TypeError(f"{name} must not be None. Omit it to select all messages")
+    if value is not None and field.default_value == "" and not isinstance(value, str):
+        raise TypeError(f"{name} must be str, not {type(value).__name__}")
+    if field.enum_type and isinstance(value, str) and value not in field.enum_type.values_by_name:
+        expected = ", ".join(each.name for each in field.enum_type.values)
+        raise ValueError(f"{name} must be one of {expected}, but is {value!r}")
 
 
 def _was_not_executed(error: VezError) -> bool:
