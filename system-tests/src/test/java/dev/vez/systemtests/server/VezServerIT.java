@@ -144,6 +144,12 @@ final class VezServerIT {
   }
 
   @Test
+  void shouldRecognizeGroupsPerQueueAsBrokerSetting() {
+    assertThat(vez("config", "set", "groups.per_queue", "false"))
+        .isEqualTo(printed("Set \"groups.per_queue\" = \"false\"\n"));
+  }
+
+  @Test
   void shouldKeepConfigurationAndLetScriptsReadIt() {
     String script =
         "function on_enqueue(msg) return { fairness_key = fila.get(\"tenant\") or \"none\" } end";
