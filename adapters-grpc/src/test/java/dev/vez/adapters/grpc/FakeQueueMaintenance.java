@@ -54,7 +54,7 @@ public final class FakeQueueMaintenance implements QueueMaintenance {
   }
 
   @Override
-  public CompletionStage<Result<Done>> pauseLane(
+  public CompletionStage<Result<Done>> pause(
       String queue, String tenant, String lane, long millis) {
     return CompletableFuture.completedStage(Result.accepted(Done.INSTANCE));
   }

@@ -26,7 +26,7 @@ import dev.vez.domain.command.KeepLeases;
 import dev.vez.domain.command.MessageCommand;
 import dev.vez.domain.command.NackMessage;
 import dev.vez.domain.command.NackVerdict;
-import dev.vez.domain.command.PauseLane;
+import dev.vez.domain.command.PauseDeliveries;
 import dev.vez.domain.command.PauseRedrive;
 import dev.vez.domain.command.PublishMessages;
 import dev.vez.domain.command.RaiseMachineVersion;
@@ -113,7 +113,7 @@ public final class CommandCodec {
   private static final int CLOSE_BATCH = 41;
   private static final int RUN_SCHEDULES = 42;
   private static final int SET_CLOCK_OFFSET = 43;
-  private static final int PAUSE_LANE = 50;
+  private static final int PAUSE_DELIVERIES = 50;
   private static final int CHANGE_BATCH = 51;
   private static final int CHANGE_SCHEDULE = 52;
   private static final int DECLARE_SCHEDULES = 53;
@@ -305,8 +305,8 @@ public final class CommandCodec {
         start(DECLARE_SCHEDULES, c.queue(), out).messages(4, c.schedules(), CommandCodec::write);
         out.number(5, c.tenantBytesMax(), PublishMessages.UNLIMITED);
       }
-      case PauseLane c -> {
-        start(PAUSE_LANE, c.queue(), out).text(4, c.tenant()).text(5, c.lane());
+      case PauseDeliveries c -> {
+        start(PAUSE_DELIVERIES, c.queue(), out).text(4, c.tenant()).text(5, c.lane());
         out.number(6, c.millis()).number(7, c.tenantBytesMax(), PublishMessages.UNLIMITED);
       }
       case RunSchedules c -> {
@@ -447,8 +447,8 @@ public final class CommandCodec {
               queue(in),
               in.messages(4, message -> readMessage(message, payloads)),
               in.number(5, PublishMessages.UNLIMITED));
-      case PAUSE_LANE ->
-          new PauseLane(
+      case PAUSE_DELIVERIES ->
+          new PauseDeliveries(
               queue(in),
               in.text(4),
               in.text(5),

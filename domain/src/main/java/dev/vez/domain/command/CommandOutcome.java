@@ -28,7 +28,7 @@ public sealed interface CommandOutcome
         RunSchedules.Outcome,
         DeclareSchedules.Outcome,
         StopJob.Outcome,
-        PauseLane.Outcome,
+        PauseDeliveries.Outcome,
         DeleteQueue.Outcome,
         ChangeSettings.Outcome,
         SetConfig.Outcome,
@@ -64,7 +64,7 @@ public sealed interface CommandOutcome
   /** The queue does not exist. */
   record QueueNotFound()
       implements StopJob.Outcome,
-          PauseLane.Outcome,
+          PauseDeliveries.Outcome,
           PublishMessages.Outcome,
           AckAndPublish.Outcome,
           AckMessages.Outcome,

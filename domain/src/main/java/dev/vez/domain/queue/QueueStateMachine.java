@@ -22,7 +22,7 @@ import dev.vez.domain.command.GroupCommand;
 import dev.vez.domain.command.KeepLeases;
 import dev.vez.domain.command.MessageCommand;
 import dev.vez.domain.command.NackMessage;
-import dev.vez.domain.command.PauseLane;
+import dev.vez.domain.command.PauseDeliveries;
 import dev.vez.domain.command.PauseRedrive;
 import dev.vez.domain.command.PublishMessages;
 import dev.vez.domain.command.RaiseMachineVersion;
@@ -289,7 +289,7 @@ public class QueueStateMachine implements StateMachine {
       case DetachConsumer c -> parts.consumers.detach(c);
       case GrantCredit c -> parts.consumers.grant(c);
       case StartSweep c -> startSweep(c);
-      case PauseLane c -> parts.lanes.pause(c);
+      case PauseDeliveries c -> parts.lanes.pause(c);
       case PauseRedrive c -> parts.sweeps.pause(c);
       case RekeyMessages c -> parts.rekeys.apply(c);
       case CancelMessages c -> parts.publications.cancel(c);

@@ -12,7 +12,7 @@ import dev.vez.domain.command.AttachConsumer;
 import dev.vez.domain.command.Command;
 import dev.vez.domain.command.GrantCredit;
 import dev.vez.domain.command.NackVerdict;
-import dev.vez.domain.command.PauseLane;
+import dev.vez.domain.command.PauseDeliveries;
 import dev.vez.domain.command.PublishMessages;
 import dev.vez.domain.command.Tick;
 import dev.vez.domain.config.Setting;
@@ -135,7 +135,7 @@ class LaneScaleTest {
           IntStream.range(from, from + BATCH)
               .mapToObj(
                   lane ->
-                      new PauseLane(
+                      new PauseDeliveries(
                           QUEUE, "acme", "lane-" + lane, 1_000, PublishMessages.UNLIMITED))
               .toList());
     }

@@ -12,7 +12,7 @@ import dev.vez.domain.catalogue.CatalogueChange;
 import dev.vez.domain.command.CancelMessages;
 import dev.vez.domain.command.CommandOutcome;
 import dev.vez.domain.command.NackVerdict;
-import dev.vez.domain.command.PauseLane;
+import dev.vez.domain.command.PauseDeliveries;
 import dev.vez.domain.command.PublishMessages;
 import dev.vez.domain.command.ReleaseLeases;
 import dev.vez.domain.command.StartSweep;
@@ -282,9 +282,9 @@ class LanesTest {
   void shouldRejectAPauseThatNeedsAnotherFlowAtTheLimit() {
     publish("a1");
 
-    assertThat(group.outcome(new PauseLane(QUEUE, "other", "a", 1_000, 1)))
-        .isEqualTo(new PauseLane.TooManyTenants());
-    assertThat(group.outcome(new PauseLane(new QueueId(9, 9), ACME, "a", 1_000, 1)))
+    assertThat(group.outcome(new PauseDeliveries(QUEUE, "other", "a", 1_000, 1)))
+        .isEqualTo(new PauseDeliveries.TooManyTenants());
+    assertThat(group.outcome(new PauseDeliveries(new QueueId(9, 9), ACME, "a", 1_000, 1)))
         .isEqualTo(new CommandOutcome.QueueNotFound());
     assertThat(group.store.all(LaneRecord.class)).hasSize(1);
   }
@@ -524,8 +524,8 @@ class LanesTest {
     return group.apply(new PublishMessages(QUEUE, Stream.of(all).map(this::message).toList()));
   }
 
-  private static PauseLane pause(String lane, long millis) {
-    return new PauseLane(QUEUE, ACME, lane, millis, PublishMessages.UNLIMITED);
+  private static PauseDeliveries pause(String lane, long millis) {
+    return new PauseDeliveries(QUEUE, ACME, lane, millis, PublishMessages.UNLIMITED);
   }
 
   private void tick(long micros) {

@@ -19,7 +19,7 @@ import dev.vez.domain.command.Command;
 import dev.vez.domain.command.DeclareSchedules;
 import dev.vez.domain.command.ExtendLease;
 import dev.vez.domain.command.NackVerdict;
-import dev.vez.domain.command.PauseLane;
+import dev.vez.domain.command.PauseDeliveries;
 import dev.vez.domain.command.PublishMessages;
 import dev.vez.domain.command.RekeyMessages;
 import dev.vez.domain.command.ReleaseLeases;
@@ -190,7 +190,8 @@ class MixedJobsTest {
         case 5, 6 -> changeOne();
         case 7, 8 -> due.isEmpty() ? new Tick() : answer(due.removeLast());
         case 9 ->
-            new PauseLane(QUEUE, any(TENANTS), any(List.of("", "lane")), millis(), Long.MAX_VALUE);
+            new PauseDeliveries(
+                QUEUE, any(TENANTS), any(List.of("", "lane")), millis(), Long.MAX_VALUE);
         case 10, 11 -> rekey();
         case 12, 13, 14, 15 ->
             new AttachConsumer(QUEUE, new ConsumerId(1, random.nextInt(1, 1 << 30)), 1);

@@ -14,7 +14,7 @@ import dev.vez.domain.command.GrantCredit;
 import dev.vez.domain.command.KeepLeases;
 import dev.vez.domain.command.NackMessage;
 import dev.vez.domain.command.NackVerdict;
-import dev.vez.domain.command.PauseLane;
+import dev.vez.domain.command.PauseDeliveries;
 import dev.vez.domain.command.PauseRedrive;
 import dev.vez.domain.command.PublishMessages;
 import dev.vez.domain.command.RekeyMessages;
@@ -336,7 +336,7 @@ final class RandomWorkload {
     if (lanes > 0 && random.nextBoolean()) {
       String key = "key" + random.nextInt(keys);
       return random.nextBoolean()
-          ? new PauseLane(anyQueue(), key, "lane0", random.nextInt(3) * 1_000L, keyBytesMax())
+          ? new PauseDeliveries(anyQueue(), key, "lane0", random.nextInt(3) * 1_000L, keyBytesMax())
           : new StartSweep(anyQueue(), new SweepTask.Purge(key, Long.MAX_VALUE, false, "lane0"));
     }
     return new StartSweep(

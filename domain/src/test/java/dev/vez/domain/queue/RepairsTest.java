@@ -13,7 +13,7 @@ import dev.vez.domain.command.ChangeMessage;
 import dev.vez.domain.command.CommandOutcome;
 import dev.vez.domain.command.NackMessage;
 import dev.vez.domain.command.NackVerdict;
-import dev.vez.domain.command.PauseLane;
+import dev.vez.domain.command.PauseDeliveries;
 import dev.vez.domain.command.PublishMessages;
 import dev.vez.domain.command.StartSweep;
 import dev.vez.domain.command.Tick;
@@ -143,7 +143,7 @@ class RepairsTest {
     publish(job("a", lane));
     group.attach(100);
     group.apply(
-        new PauseLane(QUEUE, "a", lane, 60_000, Long.MAX_VALUE),
+        new PauseDeliveries(QUEUE, "a", lane, 60_000, Long.MAX_VALUE),
         nack(group.takeDelivered().getFirst(), LATER));
 
     sweep(QUEUE, RETRY_ALL);
@@ -230,15 +230,15 @@ class RepairsTest {
   @Test
   void shouldPauseATenantBeforeItsFirstMessageAndLeaveNoFlow() {
     group.apply(
-        new PauseLane(QUEUE, "a", "", HOUR_MILLIS, Long.MAX_VALUE),
-        new PauseLane(QUEUE, "idle", "", 1_000, Long.MAX_VALUE));
+        new PauseDeliveries(QUEUE, "a", "", HOUR_MILLIS, Long.MAX_VALUE),
+        new PauseDeliveries(QUEUE, "idle", "", 1_000, Long.MAX_VALUE));
     publish(job("a", "x"));
     publish(job("b", ""));
     group.attach(100);
     assertThat(group.takeDeliveredKeys()).containsExactly("b");
 
     group.advance(SECOND);
-    group.apply(new PauseLane(QUEUE, "a", "", 0, Long.MAX_VALUE));
+    group.apply(new PauseDeliveries(QUEUE, "a", "", 0, Long.MAX_VALUE));
 
     assertThat(group.takeDeliveredKeys()).containsExactly("a");
     assertThat(group.store.all(FlowRecord.class))

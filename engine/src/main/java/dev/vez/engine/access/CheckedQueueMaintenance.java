@@ -136,12 +136,12 @@ record CheckedQueueMaintenance(
   }
 
   @Override
-  public CompletionStage<Result<Done>> pauseLane(
+  public CompletionStage<Result<Done>> pause(
       String queue, String tenant, String lane, long millis) {
     return access.run(
         caller,
         permissions -> QueuePermission.check(permissions, Grant.Kind.ADMIN, queue),
-        () -> maintenance.pauseLane(queue, tenant, lane, millis));
+        () -> maintenance.pause(queue, tenant, lane, millis));
   }
 
   @Override

@@ -2,7 +2,7 @@ package dev.vez.engine.admin;
 
 import dev.vez.domain.command.CommandOutcome;
 import dev.vez.domain.command.NackVerdict;
-import dev.vez.domain.command.PauseLane;
+import dev.vez.domain.command.PauseDeliveries;
 import dev.vez.domain.message.LaneRef;
 import dev.vez.domain.queue.stats.LanePage;
 import dev.vez.engine.admission.RequestLimits;
@@ -77,7 +77,8 @@ final class LaneService {
         queue -> {
           PauseRequest request =
               new PauseRequest(
-                  queue, new PauseLane(queue.id(), tenant, lane, millis, limits.tenantBytesMax()));
+                  queue,
+                  new PauseDeliveries(queue.id(), tenant, lane, millis, limits.tenantBytesMax()));
           group.submit(request);
           return request;
         });
@@ -93,9 +94,9 @@ final class LaneService {
 
   private static final class PauseRequest extends PendingRequest<Done> {
     private final QueueDescriptor queue;
-    private final PauseLane command;
+    private final PauseDeliveries command;
 
-    PauseRequest(QueueDescriptor queue, PauseLane command) {
+    PauseRequest(QueueDescriptor queue, PauseDeliveries command) {
       this.queue = queue;
       this.command = command;
     }
@@ -106,7 +107,7 @@ final class LaneService {
     }
 
     @Override
-    public PauseLane command() {
+    public PauseDeliveries command() {
       return command;
     }
 
@@ -117,9 +118,9 @@ final class LaneService {
 
     @Override
     public void answered(CommandOutcome outcome) {
-      switch ((PauseLane.Outcome) outcome) {
-        case PauseLane.Changed() -> accept(Done.INSTANCE);
-        case PauseLane.TooManyTenants() ->
+      switch ((PauseDeliveries.Outcome) outcome) {
+        case PauseDeliveries.Changed() -> accept(Done.INSTANCE);
+        case PauseDeliveries.TooManyTenants() ->
             refused(
                 new Rejection.ResourceExhausted(
                     "tenant_bytes",

@@ -159,7 +159,7 @@ public final class QueueMaintenanceService implements QueueMaintenance {
   }
 
   @Override
-  public CompletionStage<Result<Done>> pauseLane(
+  public CompletionStage<Result<Done>> pause(
       String queue, String tenant, String lane, long millis) {
     return lanes.pause(queue, tenant, lane, millis);
   }

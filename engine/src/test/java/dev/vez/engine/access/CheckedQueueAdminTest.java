@@ -313,9 +313,9 @@ class CheckedQueueAdminTest {
     assertThat(
             List.of(
                 node.rejected(stranger.lanes("orders", "acme", "", "")),
-                node.rejected(stranger.pauseLane("orders", "acme", "a", 1_000)),
+                node.rejected(stranger.pause("orders", "acme", "a", 1_000)),
                 node.rejected(stranger.changeMessage("orders", place, Action.DELETE)),
-                node.rejected(viewer.pauseLane("orders", "acme", "a", 1_000)),
+                node.rejected(viewer.pause("orders", "acme", "a", 1_000)),
                 node.rejected(viewer.changeMessage("orders", place, Action.DELETE)),
                 node.rejected(viewer.changeMessage("orders", place, Action.RETRY)),
                 node.rejected(admin.changeMessage("orders", place, Action.REDRIVE))))
@@ -323,7 +323,7 @@ class CheckedQueueAdminTest {
     assertThat(node.accepted(viewer.lanes("orders", "acme", "", "")).lanes()).isEmpty();
     assertThat(node.summary("orders").depth()).isOne();
 
-    node.accepted(admin.pauseLane("orders", "acme", "a", 1_000));
+    node.accepted(admin.pause("orders", "acme", "a", 1_000));
     node.accepted(admin.changeMessage("orders", place, Action.DELETE));
     assertThat(node.accepted(viewer.lanes("orders", "acme", "", "")).lanes()).hasSize(1);
     assertThat(node.summary("orders").depth()).isZero();

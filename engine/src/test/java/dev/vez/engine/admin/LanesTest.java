@@ -38,7 +38,7 @@ class LanesTest {
 
   @Test
   void shouldHoldBackAPausedLaneAcrossACrash() {
-    node.accepted(maintenance.pauseLane(QUEUE, TENANT, "a", 600_000));
+    node.accepted(maintenance.pause(QUEUE, TENANT, "a", 600_000));
     publish("a", "a1");
     publish("b", "b1");
 
@@ -51,7 +51,7 @@ class LanesTest {
     assertThat(node.accepted(restarted.lanes(QUEUE, TENANT, "", "")).lanes())
         .extracting(LanePage.Status::name, LanePage.Status::reason)
         .containsExactly(tuple("a", WaitReason.LANE_PAUSED), tuple("b", WaitReason.NO_MESSAGES));
-    node.accepted(restarted.pauseLane(QUEUE, TENANT, "a", 0));
+    node.accepted(restarted.pause(QUEUE, TENANT, "a", 0));
     node.scheduler.runReady();
     assertThat(sink.bodies()).containsExactly("b1", "a1");
   }
@@ -93,7 +93,7 @@ class LanesTest {
     RecordingSink sink = node.consume(QUEUE, 1);
     node.scheduler.runReady();
     Delivery job = sink.deliveries().getFirst();
-    node.accepted(maintenance.pauseLane(QUEUE, TENANT, "a", 600_000));
+    node.accepted(maintenance.pause(QUEUE, TENANT, "a", 600_000));
     node.accepted(node.nack(QUEUE, job.message().id(), job.lease(), "failed"));
 
     node.accepted(node.ack(job));
@@ -127,9 +127,9 @@ class LanesTest {
     assertThat(
             List.of(
                 node.rejected(send(tooLong, "m")),
-                node.rejected(maintenance.pauseLane(QUEUE, TENANT, "x".repeat(129), 1)),
-                node.rejected(maintenance.pauseLane(QUEUE, "", "a", 1)),
-                node.rejected(maintenance.pauseLane(QUEUE, TENANT, "a", 604_800_001)),
+                node.rejected(maintenance.pause(QUEUE, TENANT, "x".repeat(129), 1)),
+                node.rejected(maintenance.pause(QUEUE, "", "a", 1)),
+                node.rejected(maintenance.pause(QUEUE, TENANT, "a", 604_800_001)),
                 node.rejected(maintenance.lanes(QUEUE, TENANT, "", tooLong)),
                 node.rejected(maintenance.purge(new Purge(QUEUE, null, 0, "a"))),
                 node.rejected(

@@ -321,7 +321,7 @@ class ProblemsTest {
 
   @Test
   void shouldReportABlockedLaneWhileItsTenantHasOtherWork() {
-    node.accepted(node.engine().maintenance().pauseLane(QUEUE, "acme", "slow", 600_000));
+    node.accepted(node.engine().maintenance().pause(QUEUE, "acme", "slow", 600_000));
     MessageContent held =
         MessageContent.of(Map.of(), Bytes.EMPTY).withRequestedTenant("acme").withLane("slow");
     node.accepted(node.publish(QUEUE, new PublishInput.Message(held, ""), 1));
@@ -352,7 +352,7 @@ class ProblemsTest {
 
   @Test
   void shouldNotPredictTheEndOfABacklogInAPausedLane() {
-    node.accepted(node.engine().maintenance().pauseLane(QUEUE, "acme", "slow", 600_000));
+    node.accepted(node.engine().maintenance().pause(QUEUE, "acme", "slow", 600_000));
     MessageContent held =
         MessageContent.of(Map.of(), Bytes.EMPTY).withRequestedTenant("acme").withLane("slow");
     node.accepted(

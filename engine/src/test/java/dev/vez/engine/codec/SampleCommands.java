@@ -25,7 +25,7 @@ import dev.vez.domain.command.GroupCommand;
 import dev.vez.domain.command.KeepLeases;
 import dev.vez.domain.command.NackMessage;
 import dev.vez.domain.command.NackVerdict;
-import dev.vez.domain.command.PauseLane;
+import dev.vez.domain.command.PauseDeliveries;
 import dev.vez.domain.command.PauseRedrive;
 import dev.vez.domain.command.PublishMessages;
 import dev.vez.domain.command.RaiseMachineVersion;
@@ -180,7 +180,7 @@ public final class SampleCommands {
             new MessagePosition(7, 3),
             Place.of(9_000),
             ChangeMessage.Action.RETRY),
-        new PauseLane(QUEUE, "acme", "import", 600_000, 4_096),
+        new PauseDeliveries(QUEUE, "acme", "import", 600_000, 4_096),
         new ReleaseLeases(QUEUE, LEASED, true),
         new FailLeases(QUEUE, LEASED, FailedAttempt.Kind.DISCONNECTED, true),
         new KeepLeases(QUEUE, LEASED, 30, true),

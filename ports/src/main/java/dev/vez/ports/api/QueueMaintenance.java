@@ -90,7 +90,7 @@ public interface QueueMaintenance {
    * @param lane empty for the tenant as a whole
    * @param millis duration of the pause, at most 7 days; 0 to resume
    */
-  CompletionStage<Result<Done>> pauseLane(String queue, String tenant, String lane, long millis);
+  CompletionStage<Result<Done>> pause(String queue, String tenant, String lane, long millis);
 
   /**
    * Starts to rerun a queue's current {@code on_enqueue} script on its existing messages. Replaces

@@ -284,14 +284,14 @@ final class Gateway {
             call(connection, called, () -> connection.node().maintenance().purge(purge), _ -> {}));
   }
 
-  void pauseLane(Connection connection, String queue, String tenant, String lane, long millis) {
+  void pause(Connection connection, String queue, String tenant, String lane, long millis) {
     Called called = new Event.UpdateCalled(world.nextNumber(), connection.incarnation(), queue);
     connection.toNode(
         () ->
             call(
                 connection,
                 called,
-                () -> connection.node().maintenance().pauseLane(queue, tenant, lane, millis),
+                () -> connection.node().maintenance().pause(queue, tenant, lane, millis),
                 _ -> {}));
   }
 

@@ -115,7 +115,7 @@ final class LaneAdministrator {
         }
       }
       default ->
-          gateway.pauseLane(
+          gateway.pause(
               connection,
               queue.name(),
               tenant,

@@ -2,7 +2,7 @@ package dev.vez.simulation.world;
 
 import dev.vez.domain.command.NackMessage;
 import dev.vez.domain.command.NackVerdict;
-import dev.vez.domain.command.PauseLane;
+import dev.vez.domain.command.PauseDeliveries;
 import dev.vez.domain.command.PublishMessages;
 import dev.vez.domain.config.Setting;
 import dev.vez.domain.config.Settings;
@@ -227,7 +227,7 @@ final class LaneRules {
 
     Map<OfLane, Long> pauses = new LinkedHashMap<>();
     for (Executed each : commands) {
-      if (each.command() instanceof PauseLane pause && queues.containsKey(pause.queue())) {
+      if (each.command() instanceof PauseDeliveries pause && queues.containsKey(pause.queue())) {
         pauses.put(
             new OfLane(pause.queue(), pause.tenant(), pause.lane()),
             micros + pause.millis() * 1_000);

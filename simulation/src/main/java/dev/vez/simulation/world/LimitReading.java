@@ -7,7 +7,7 @@ import dev.vez.domain.command.DetachConsumer;
 import dev.vez.domain.command.FailLeases;
 import dev.vez.domain.command.NackMessage;
 import dev.vez.domain.command.NackVerdict;
-import dev.vez.domain.command.PauseLane;
+import dev.vez.domain.command.PauseDeliveries;
 import dev.vez.domain.command.ReleaseLeases;
 import dev.vez.domain.id.LeaseId;
 import dev.vez.domain.id.MessageId;
@@ -69,7 +69,8 @@ final class LimitReading {
         if (held != null && nack.verdict() instanceof NackVerdict.Pause pause) {
           pause(held, pause);
         }
-      } else if (command instanceof PauseLane(var queue, var name, var lane, long millis, _)) {
+      } else if (command
+          instanceof PauseDeliveries(var queue, var name, var lane, long millis, _)) {
         pauses.add(new Paused(queue, name, lane, after(millis), /* isReplacing= */ true));
       } else {
         isUncertain |=

@@ -10,7 +10,7 @@ import dev.vez.domain.command.DetachConsumer;
 import dev.vez.domain.command.FailLeases;
 import dev.vez.domain.command.NackMessage;
 import dev.vez.domain.command.NackVerdict;
-import dev.vez.domain.command.PauseLane;
+import dev.vez.domain.command.PauseDeliveries;
 import dev.vez.domain.command.ReleaseLeases;
 import dev.vez.domain.config.Setting;
 import dev.vez.domain.config.Settings;
@@ -947,7 +947,7 @@ final class MessageLedger {
         && commands.stream()
             .noneMatch(
                 each ->
-                    each.command() instanceof PauseLane(var queue, var key, var lane, _, _)
+                    each.command() instanceof PauseDeliveries(var queue, var key, var lane, _, _)
                         && queue.equals(now.queue())
                         && key.equals(now.tenant())
                         && lane.equals(now.message().lane().name()))

@@ -202,7 +202,7 @@ final class VezAdminMethods {
             byQueue(PauseRequest::getQueue),
             (request, by) ->
                 by.maintenance()
-                    .pauseLane(
+                    .pause(
                         request.getQueue(),
                         request.getTenant(),
                         request.getLane(),

@@ -1,7 +1,7 @@
 package dev.vez.domain.queue.backlog;
 
 import dev.vez.domain.command.CommandOutcome;
-import dev.vez.domain.command.PauseLane;
+import dev.vez.domain.command.PauseDeliveries;
 import dev.vez.domain.config.Setting;
 import dev.vez.domain.config.Settings;
 import dev.vez.domain.id.MessagePosition;
@@ -190,14 +190,14 @@ public final class Lanes {
     }
   }
 
-  public PauseLane.Outcome pause(PauseLane command) {
+  public PauseDeliveries.Outcome pause(PauseDeliveries command) {
     MessageQueue queue = group.queue(command.queue());
     if (queue == null) {
       return new CommandOutcome.QueueNotFound();
     }
     if (command.millis() > 0
         && !group.fairLimits.allowsTenant(queue, command.tenant(), command.tenantBytesMax())) {
-      return new PauseLane.TooManyTenants();
+      return new PauseDeliveries.TooManyTenants();
     }
     Flow known = queue.flow(command.tenant());
     if (known != null) {
@@ -212,7 +212,7 @@ public final class Lanes {
         change(flow, command.lane()).pauseUntil(untilMicros);
       }
     }
-    return new PauseLane.Changed();
+    return new PauseDeliveries.Changed();
   }
 
   /**

@@ -9,7 +9,8 @@ import dev.vez.domain.id.QueueId;
  * @param millis duration in log time, up to {@link NackVerdict.Retry#DELAY_MILLIS_MAX}; 0 to resume
  * @param tenantBytesMax as in {@link PublishMessages}, because a pause keeps its flow in memory
  */
-public record PauseLane(QueueId queue, String tenant, String lane, long millis, long tenantBytesMax)
+public record PauseDeliveries(
+    QueueId queue, String tenant, String lane, long millis, long tenantBytesMax)
     implements MessageCommand {
 
   /** The possible outcomes. */
