@@ -11,6 +11,7 @@ import dev.vez.domain.message.LimitAmount;
 import dev.vez.domain.message.Publication;
 import dev.vez.domain.record.ConfigRecord;
 import dev.vez.domain.record.LaneCounts;
+import dev.vez.domain.record.RecordKey;
 import dev.vez.ports.delivery.Verdict;
 import java.util.List;
 import java.util.Map;
@@ -247,6 +248,7 @@ public sealed interface Event {
    *
    * @param logTimeMicros log time of the entry
    * @param limits changes of shared limits and their contents, in order, before any lease began
+   * @param unblocked the lanes and tenants whose wait for a retry it may have ended
    * @param pauses tenants, shared limits and lanes that the entry has paused, in order, before any
    *     lease began
    * @param tenantSettings settings of tenants that it has changed, in order
@@ -267,6 +269,7 @@ public sealed interface Event {
       long logTimeMicros,
       List<LimitStep> limits,
       List<Paused> pauses,
+      List<RecordKey.OfLane> unblocked,
       List<CatalogueChange.SetTenantSettings> tenantSettings,
       List<CatalogueChange.SetConcurrency> slots,
       Set<LeaseId> endedLeases,

@@ -215,6 +215,11 @@ final class LeaseAudit {
 
   /** Notes the tenants that an entry has resumed, and the pauses of lanes that it has replaced. */
   void scheduled(Event.Scheduled entry) {
+    for (OfLane lane : entry.unblocked()) {
+      lanePauses
+          .computeIfAbsent(lane, _ -> new ArrayList<>())
+          .add(new LanePause(entry.logTimeMicros(), entry.logTimeMicros()));
+    }
     for (Event.Paused pause : entry.pauses()) {
       if (pause.isReplacing()) {
         lanePauses

@@ -190,7 +190,7 @@ final class LaneMutants {
         lanes(
                 "retry-frees-lane",
                 "A retry in order does not pause its lane.",
-                ClassPatch.body(LANE, "pauseUntil", CodeBuilder::return_))
+                ClassPatch.body(LANE, "pauseForRetry", CodeBuilder::return_))
             .foundBy(Invariant.DELAY_KEPT),
         lanes(
                 "retry-without-lane-pauses-tenant",

@@ -29,6 +29,7 @@ public final class Mutants {
             ConflictMutants.all(),
             BatchMutants.all(),
             ScheduleMutants.all(),
+            RepairMutants.all(),
             TenantMutants.all(),
             AccessMutants.all(),
             MaintenanceMutants.all(),

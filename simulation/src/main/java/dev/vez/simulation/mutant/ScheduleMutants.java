@@ -12,7 +12,6 @@ import java.util.List;
 final class ScheduleMutants {
 
   private static final String SCHEDULES = "queue.lifecycle.Schedules";
-  private static final ClassDesc RUNS = ClassPatch.domain("record.KeyState$Schedule$Runs");
   private static final ClassDesc FLOW = ClassPatch.domain("queue.state.Flow");
 
   private ScheduleMutants() {}
@@ -33,19 +32,9 @@ final class ScheduleMutants {
             "Publishing a schedule again restarts its interval.",
             returning(SCHEDULES, "hasSameRule", false)),
         ofSchedules(
-            "new-rule-forgets-run",
-            "A schedule that is published again forgets its last run.",
-            ClassPatch.body(
-                SCHEDULES, "runsOf", code -> code.getstatic(RUNS, "NONE", RUNS).areturn())),
-        ofSchedules(
             "runs-overlap",
             "A schedule starts a run while the previous one has not ended.",
             returning(SCHEDULES, "isRunning", false)),
-        ofSchedules(
-            "skipped-run-forgets-run",
-            "A skipped run forgets which run is still active, so the next one overlaps it.",
-            ClassPatch.call(
-                SCHEDULES, "run", "afterSkip", code -> code.pop().getstatic(RUNS, "NONE", RUNS))),
         ofSchedules(
             "cancelled-schedule-runs",
             "A schedule starts a run while its tenant is being cancelled.",

@@ -1,5 +1,6 @@
 package dev.vez.simulation.workload;
 
+import dev.vez.domain.command.ChangeBatch;
 import dev.vez.domain.config.Setting;
 import dev.vez.domain.config.Settings;
 import dev.vez.domain.config.SettingsChange;
@@ -10,6 +11,7 @@ import dev.vez.domain.message.LeasedMessage;
 import dev.vez.domain.message.OnConflict;
 import dev.vez.domain.message.WorkReport;
 import dev.vez.ports.api.CancelRequest;
+import dev.vez.ports.api.JobKey;
 import dev.vez.ports.api.PublishInput;
 import dev.vez.ports.api.Purge;
 import dev.vez.ports.api.QueueSummary;
@@ -194,6 +196,9 @@ final class BatchClient {
           if (chance().percent(60)) {
             whileFaulty(chance().skewed(1, 500_000), () -> close(batch));
           }
+          if (scenario.has(Feature.REPAIRS) && tenant.equals(CALM) && !isNested) {
+            whileFaulty(chance().skewed(1, 500_000), () -> repair(batch));
+          }
           if (chance().percent(15)) {
             whileFaulty(chance().skewed(1, 500_000), () -> cancel(batch));
           }
@@ -203,6 +208,13 @@ final class BatchClient {
       long micros = followUp.options().batchTimeoutMillis() * 1_000 - chance().skewed(0, 20_000);
       whileFaulty(micros, () -> remove(queue, tenant));
     }
+  }
+
+  private void repair(Opened batch) {
+    JobKey key = new JobKey(batch.batch().queue(), batch.tenant(), batch.batch().uniqueKey());
+    MessageId id = MessageId.parse(batch.batch().messageId()).orElseThrow();
+    ChangeBatch.Action action = chance().any(List.of(ChangeBatch.Action.values()));
+    calls.call(node -> node.maintenance().changeBatch(key, id, action), _ -> {});
   }
 
   private void addMember(Opened batch) {

@@ -32,7 +32,12 @@ public enum Feature {
   RETRY_KEYS,
 
   /** The queues are divided among several Raft groups, which are created, moved and deleted. */
-  GROUPS;
+  GROUPS,
+
+  /**
+   * Administrators retry jobs, pause tenants, repair batches and schedules, and declare schedules.
+   */
+  REPAIRS;
 
   private static final int PERCENT = 35;
   private static final int GROUPS_PERCENT = 55;

@@ -1,5 +1,6 @@
 package dev.vez.simulation.workload;
 
+import dev.vez.domain.command.ChangeSchedule;
 import dev.vez.domain.config.Setting;
 import dev.vez.domain.config.Settings;
 import dev.vez.domain.config.SettingsChange;
@@ -8,11 +9,14 @@ import dev.vez.domain.id.MessageId;
 import dev.vez.domain.message.Bytes;
 import dev.vez.domain.message.LeasedMessage;
 import dev.vez.domain.message.MessageMetadata;
+import dev.vez.domain.message.OnConflict;
 import dev.vez.domain.message.Recurrence;
 import dev.vez.domain.message.WorkReport;
 import dev.vez.domain.queue.stats.JobStatus;
 import dev.vez.domain.record.KeyState;
+import dev.vez.domain.record.SweepTask;
 import dev.vez.ports.api.CancelRequest;
+import dev.vez.ports.api.JobKey;
 import dev.vez.ports.api.Lookup;
 import dev.vez.ports.api.PublishInput;
 import dev.vez.ports.api.Purge;
@@ -45,6 +49,7 @@ final class KeyedJobClient {
   static final String QUEUE = "named-jobs";
   private static final List<String> TENANTS = List.of("acme", "zenith");
   private static final List<String> KEYS = List.of("a", "b", "c", "d");
+  private static final List<String> DECLARED_KEYS = List.of("p", "q");
   private static final List<Recurrence> RULES =
       List.of(
           Recurrence.every(1_000),
@@ -106,6 +111,9 @@ final class KeyedJobClient {
     }
     if (world.hasSchedulesOrOutcomes()) {
       TENANTS.forEach(tenant -> cancel(tenant, KEYS));
+      if (scenario.has(Feature.REPAIRS)) {
+        TENANTS.forEach(tenant -> cancel(tenant, DECLARED_KEYS));
+      }
     }
     return !world.hasSchedulesOrOutcomes();
   }
@@ -120,6 +128,9 @@ final class KeyedJobClient {
     }
     String tenant = chance().any(TENANTS);
     String key = chance().any(KEYS);
+    if (scenario.has(Feature.REPAIRS) && chance().percent(50)) {
+      repair(tenant, key);
+    }
     int dice = chance().between(0, 99);
     if (dice < 45) {
       for (int i = chance().skewed(1, 3); i > 0; i--) {
@@ -136,11 +147,45 @@ final class KeyedJobClient {
     }
   }
 
+  private void repair(String tenant, String key) {
+    String lane = chance().percent(70) ? "" : QueuePlan.laneName(chance().between(0, 2));
+    int dice = chance().between(0, 9);
+    if (dice < 4) {
+      var filter =
+          new SweepTask.Retry(lane.isEmpty() && chance().percent(50) ? null : tenant, lane, null);
+      calls.call(node -> node.maintenance().retry(QUEUE, filter), _ -> {});
+    } else if (dice < 8) {
+      ChangeSchedule.Action action = chance().any(List.of(ChangeSchedule.Action.values()));
+      calls.call(
+          node -> node.maintenance().changeSchedule(new JobKey(QUEUE, tenant, key), action),
+          _ -> {});
+    } else if (dice < 9) {
+      long millis = chance().skewed(0L, 3_000L);
+      calls.call(node -> node.maintenance().pause(QUEUE, tenant, lane, millis), _ -> {});
+    } else {
+      declare(tenant);
+    }
+  }
+
+  private void declare(String tenant) {
+    List<PublishInput.Message> schedules = new ArrayList<>();
+    for (String key : DECLARED_KEYS) {
+      if (chance().percent(60)) {
+        PublishOptions options =
+            PublishOptions.NONE.with(0, chance().any(RULES)).withKey(key, OnConflict.FAIL);
+        schedules.add(new PublishInput.Message(content(tenant), "", options));
+      }
+    }
+    PublishInput input = new PublishInput(QUEUE, schedules, world.nextNumber(), null);
+    calls.call(node -> node.messaging().declareSchedules(input), _ -> {});
+  }
+
   private void create() {
     Settings settings =
         Settings.NONE
             .with(Setting.ON_ENQUEUE, chance().percent(50) ? Scripts.BY_HEADERS : "")
             .with(Setting.MAX_ATTEMPTS, 3L)
+            .with(Setting.KEEP_ORDER, scenario.has(Feature.REPAIRS) && chance().percent(40))
             .with(Setting.VISIBILITY_TIMEOUT, LEASE_MILLIS);
     SettingsChange change = SettingsChange.declare(Target.ofQueue(QUEUE), settings);
     calls.call(node -> node.settings().change(change, false), _ -> hasQueue = true);

@@ -4,6 +4,7 @@ import dev.vez.domain.command.AckAndPublish;
 import dev.vez.domain.command.AckMessages;
 import dev.vez.domain.command.AckReturnedMessage;
 import dev.vez.domain.command.CancelMessages;
+import dev.vez.domain.command.ChangeBatch;
 import dev.vez.domain.command.CloseBatch;
 import dev.vez.domain.command.PublishMessages;
 import dev.vez.domain.id.MessageId;
@@ -71,8 +72,15 @@ final class BatchRules {
     /** Whether an earlier entry has cancelled it. */
     boolean wasCancelled;
 
+    /** Whether an administrator has released the follow-up in this entry. */
+    boolean isReleased;
+
     Batch(QueueKey key) {
       this.key = key;
+    }
+
+    void cancel() {
+      isCancelled = !isReleased;
     }
 
     boolean isOpen() {
@@ -108,6 +116,9 @@ final class BatchRules {
 
   /** The same, including those that have ended since the store was opened. */
   private final Map<MessageId, Batch> known = new HashMap<>();
+
+  /** The timeouts of deleted batches, in log time. Their members stay cancelled until then. */
+  private final Map<MessageId, Long> deleted = new HashMap<>();
 
   BatchRules(BiConsumer<Invariant, String> misstep, LedgerEntry entry, ExpectedAnswers answers) {
     this.misstep = misstep;
@@ -163,6 +174,8 @@ final class BatchRules {
         batch.wasCancelled = stored.isCancelled();
         known.put(name.message(), batch);
         batches.put(name.message(), batch);
+      } else if (record instanceof UniqueKeyRecord name && name.uniqueKey().startsWith("!")) {
+        deleted.put(name.message(), name.place().micros());
       }
     }
     messages.forEach(each -> join(each.message().id(), each.traits().batch()));
@@ -180,7 +193,7 @@ final class BatchRules {
 
   /** Whether this entry or an earlier one has cancelled a batch. False for null. */
   boolean isCancelled(@Nullable BatchRef ref) {
-    return ref != null && isCancelledFollowUp(ref.id());
+    return ref != null && (isCancelledFollowUp(ref.id()) || deleted.containsKey(ref.id()));
   }
 
   /** Whether a batch is cancelled from the start to the end of this entry. False for null. */
@@ -210,13 +223,54 @@ final class BatchRules {
                 .forEach(each -> accept(publish.queue(), each, fromAcks.contains(each.id())));
         case CloseBatch(var ref, var isCancelled) when !isCancelled -> close(ref.id());
         case CloseBatch(var ref, _) when batches.containsKey(ref.id()) ->
-            Objects.requireNonNull(batches.get(ref.id())).isCancelled = true;
+            Objects.requireNonNull(batches.get(ref.id())).cancel();
+        case ChangeBatch change ->
+            repair(Objects.requireNonNull(change.followUp()), change.action());
         case CancelMessages(var queue, var keys) ->
             batches.values().stream()
                 .filter(it -> it.key.queue().equals(queue) && keys.contains(it.key.uniqueKey()))
-                .forEach(it -> it.isCancelled = true);
+                .forEach(Batch::cancel);
         default -> {}
       }
+    }
+  }
+
+  /**
+   * The workload only repairs batches that no tenant's or outer batch's cancellation can affect.
+   */
+  private void repair(MessageId id, ChangeBatch.Action action) {
+    Batch batch = batches.get(id);
+    Standing before = entry.before(id);
+    if (batch == null || before == null || batch.isReleased) {
+      return;
+    }
+    switch (action) {
+      case CLOSE, RELEASE -> {
+        if (!batch.isCancelled) {
+          batch.isClosed = true;
+          batch.isReleased = action == ChangeBatch.Action.RELEASE;
+        }
+      }
+      case CANCEL -> batch.cancel();
+      case DELETE -> {
+        batch.cancel();
+        deleted.put(id, batch.unfinished.isEmpty() ? 0 : before.untilMicros());
+      }
+    }
+  }
+
+  private void judgeMembersOfDeleted() {
+    if (deleted.values().stream().anyMatch(micros -> micros > entry.nowMicros())
+        && entry
+            .allBefore()
+            .anyMatch(
+                it ->
+                    it.traits().batch() != null && deleted.getOrDefault(it.traits().batch().id(), 0L) > entry.nowMicros()
+                        && hasStarted(it.message().id())
+                        && Objects.requireNonNull(entry.now(it.message().id()))
+                            .queue()
+                            .equals(it.queue()))) {
+      misstep.accept(Invariant.CANCELLED_BATCH_ENDS, "a member of a deleted batch was leased");
     }
   }
 
@@ -270,6 +324,7 @@ final class BatchRules {
     }
     batches.entrySet().removeIf(each -> !judgeFollowUp(each.getKey(), each.getValue()));
     batches.values().forEach(batch -> batch.wasCancelled = batch.isCancelled);
+    judgeMembersOfDeleted();
   }
 
   /**
@@ -386,8 +441,8 @@ final class BatchRules {
     }
 
     if (isWaiting
-        ? batch.isComplete()
-        : counts == null || !batch.isComplete() || !batch.matches(counts)) {
+        ? batch.isComplete() || batch.isReleased
+        : counts == null || !(batch.isReleased || (batch.isComplete() && batch.matches(counts)))) {
       misstep.accept(
           Invariant.BATCHES_EXACT, "the batch is " + batch + ", but its follow-up is " + now);
     }
@@ -398,7 +453,9 @@ final class BatchRules {
     Standing before = entry.before(id);
     Standing now = entry.now(id);
     boolean isValid;
-    if (now == null) {
+    if (deleted.containsKey(id)) {
+      isValid = now == null;
+    } else if (now == null) {
       isValid =
           batch.unfinished.isEmpty()
               || mayHaveTimedOut(id)

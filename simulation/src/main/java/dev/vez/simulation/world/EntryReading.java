@@ -62,7 +62,8 @@ final class EntryReading {
     }
     List<Executed> commands =
         BatchRules.expand(
-            watch.catalogue().read(watch.commands(index), write.mutations()), write.mutations());
+            watch.names().expand(watch.catalogue().read(watch.commands(index), write.mutations())),
+            write.mutations());
     List<CatalogueChange> changes =
         commands.stream().flatMap(each -> each.changes().stream()).toList();
     List<CatalogueChange.SetTenantSettings> tenantSettings = new ArrayList<>();
@@ -118,6 +119,7 @@ final class EntryReading {
     List<String> configured = configuredQueues(commands);
     return limits.steps.isEmpty()
             && limits.pauses.isEmpty()
+            && ledger.retries().unblocked().isEmpty()
             && tenantSettings.isEmpty()
             && slots.isEmpty()
             && deletedQueues.isEmpty()
@@ -131,6 +133,7 @@ final class EntryReading {
             logTimeMicros,
             limits.steps,
             limits.pauses,
+            ledger.retries().unblocked(),
             tenantSettings,
             slots,
             endedLeases,

@@ -83,6 +83,7 @@ final class LaneRules {
 
   private final BiConsumer<Invariant, String> misstep;
   private final BatchRules batches;
+  private final RetryRules retries;
   private final Map<OfLane, Lane> lanes = new LinkedHashMap<>();
 
   /** The lane of each stored front and lease, because their record keys do not name the lane. */
@@ -97,7 +98,8 @@ final class LaneRules {
   /** The lanes that the current entry has changed, with their pending messages and pause before. */
   private final Map<OfLane, Before> changed = new LinkedHashMap<>();
 
-  private record Before(List<MessageMetadata> pending, long pausedUntilMicros) {}
+  private record Before(
+      List<MessageMetadata> pending, long pausedUntilMicros, long requestedUntilMicros) {}
 
   /** The messages whose leases the current entry has ended, by lane. */
   private final Map<OfLane, List<MessageMetadata>> ended = new HashMap<>();
@@ -110,9 +112,10 @@ final class LaneRules {
   private long nowIndex;
   private long nowMicros;
 
-  LaneRules(BiConsumer<Invariant, String> misstep, BatchRules batches) {
+  LaneRules(BiConsumer<Invariant, String> misstep, BatchRules batches, RetryRules retries) {
     this.misstep = misstep;
     this.batches = batches;
+    this.retries = retries;
   }
 
   void restore(RecordImage image) {
@@ -227,7 +230,9 @@ final class LaneRules {
 
     Map<OfLane, Long> pauses = new LinkedHashMap<>();
     for (Executed each : commands) {
-      if (each.command() instanceof PauseDeliveries pause && queues.containsKey(pause.queue())) {
+      if (each.command() instanceof PauseDeliveries pause
+          && !pause.lane().isEmpty()
+          && queues.containsKey(pause.queue())) {
         pauses.put(
             new OfLane(pause.queue(), pause.tenant(), pause.lane()),
             micros + pause.millis() * 1_000);
@@ -267,7 +272,7 @@ final class LaneRules {
     Settings settings = Objects.requireNonNull(queues.get(lease.queue())).settings();
     long pausedUntil =
         Math.max(
-            pauses.getOrDefault(key, Objects.requireNonNull(changed.get(key)).pausedUntilMicros()),
+            pauses.getOrDefault(key, lastingPauseMicros(key)),
             lane.record == null ? 0 : lane.record.pausedUntilMicros());
     lane.deliveries.add(nowMicros);
     if (pausedUntil > nowMicros
@@ -328,13 +333,14 @@ final class LaneRules {
    * @param setMicros end of the pause that an administrator has set in this entry, or null
    */
   private void judgePause(OfLane key, @Nullable Long setMicros, List<Executed> commands) {
-    long leastMicros =
+    long leastMicros = Math.max(nowMicros, setMicros == null ? lastingPauseMicros(key) : setMicros);
+    long mostMicros =
         Math.max(
             nowMicros,
             setMicros == null
                 ? Objects.requireNonNull(changed.get(key)).pausedUntilMicros()
                 : setMicros);
-    long mostMicros = leastMicros;
+
     for (MessageMetadata message : ended.getOrDefault(key, List.of())) {
       mostMicros = Math.max(mostMicros, nowMicros + delayMillisMax(message, commands) * 1_000);
     }
@@ -346,6 +352,17 @@ final class LaneRules {
           "the pause of %s should end at %d to %d us, but its record is %s"
               .formatted(key, leastMicros, mostMicros, record));
     }
+  }
+
+  /**
+   * Returns the end of the earlier pause of a lane, without a retry delay that the entry may have
+   * ended.
+   */
+  private long lastingPauseMicros(OfLane key) {
+    Before before = Objects.requireNonNull(changed.get(key));
+    return retries.unblocked().contains(key)
+        ? before.requestedUntilMicros()
+        : before.pausedUntilMicros();
   }
 
   /** Returns the longest wait that the end of a message's lease may have caused. */
@@ -515,7 +532,9 @@ final class LaneRules {
       changed.put(
           key,
           new Before(
-              lane.pending().toList(), lane.record == null ? 0 : lane.record.pausedUntilMicros()));
+              lane.pending().toList(),
+              lane.record == null ? 0 : lane.record.pausedUntilMicros(),
+              lane.record == null ? 0 : lane.record.requestedUntilMicros()));
       if (lane.mayHaveOlderThanFront()) {
         interrupted.add(new RecordKey.OfFlow(key.queue(), key.tenant()));
       }

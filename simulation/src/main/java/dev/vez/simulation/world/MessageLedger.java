@@ -175,7 +175,8 @@ final class MessageLedger {
   private final LedgerEntry entry = new CurrentEntry();
   private final StopRules stops = new StopRules(this::misstep, answers);
   private final BatchRules batches = new BatchRules(this::misstep, entry, answers);
-  private final LaneRules lanes = new LaneRules(this::misstep, batches);
+  private final RetryRules retries = new RetryRules(this::misstep, entry);
+  private final LaneRules lanes = new LaneRules(this::misstep, batches, retries);
   private final ConflictRules conflicts =
       new ConflictRules(this::misstep, entry, batches, stops, answers);
 
@@ -214,6 +215,7 @@ final class MessageLedger {
     told.clear();
     earlierQueues.clear();
     purges.before.putAll(purges.now);
+    retries.endEntry();
     stops.endEntry();
   }
 
@@ -256,6 +258,10 @@ final class MessageLedger {
       }
     }
     stops.read(index, nowMicros, commands, published);
+    retries.read(
+        steps.values().stream()
+            .filter(step -> step.now.isEmpty())
+            .flatMap(step -> Stream.ofNullable(step.before)));
     lanes.follow(index, nowMicros, mutations, commands, published);
     batches.read(commands, published);
     noteRegaining();
@@ -269,6 +275,7 @@ final class MessageLedger {
     batches.judge(commands, published);
 
     purges.follow();
+    retries.endEntry();
     stops.judgeEntry(
         this::leased, () -> standings.values().stream().flatMap(each -> each.values().stream()));
     for (Sweep redrive : told.values()) {
@@ -317,6 +324,10 @@ final class MessageLedger {
 
   ExpectedAnswers answers() {
     return answers;
+  }
+
+  RetryRules retries() {
+    return retries;
   }
 
   LaneRules lanes() {
@@ -417,6 +428,7 @@ final class MessageLedger {
       case QueueRecord queue -> {
         purges.put(queue);
         stops.put(queue);
+        retries.put(queue);
         for (Sweep sweep : queue.sweeps()) {
           if (sweep.task() instanceof SweepTask.Redrive) {
             putRedrive(queue.id(), sweep);
@@ -658,6 +670,8 @@ final class MessageLedger {
             || batches.isCancelled(before.traits().batch())
             || batches.isCancelledFollowUp(before.message().id())
             || mayHaveLostRegainedKey(before)
+            || ((before.attempts() > 0 || before.state() == State.LEASED)
+                && published.mayCancelRun(before.key()))
             || published.keys.containsKey(before.key()));
   }
 
@@ -833,7 +847,9 @@ final class MessageLedger {
           Invariant.EXPIRED_NOT_DELIVERED,
           "a new message should expire at " + expiresMicros + " us, but has the state " + now);
     }
-    if (!now.traits().uniqueKey().equals(publication.uniqueKey())) {
+    if (!now.traits()
+        .uniqueKey()
+        .equals(published.runKeys.getOrDefault(now.message().id(), publication.uniqueKey()))) {
       misstep(Invariant.KEY_OF_NEWEST, "a new message has another key: " + now);
     }
     if (sent != null && !publication.uniqueKey().isEmpty()) {
@@ -891,6 +907,7 @@ final class MessageLedger {
         && now.state() != State.DELAYED
         // A message that waits for a new tenant returns as soon as it has one.
         && before.untilMicros() != Long.MAX_VALUE
+        && !retries.mayRetry(before)
         && nowMicros < before.untilMicros()) {
       misstep(Invariant.DELAY_KEPT, before, now);
     }
@@ -944,6 +961,7 @@ final class MessageLedger {
    */
   private boolean isLeasedDespitePause(Standing now) {
     return now.state() == State.LEASED
+        && !retries.unblocked().contains(RetryRules.laneOf(now))
         && commands.stream()
             .noneMatch(
                 each ->

@@ -1,6 +1,7 @@
 package dev.vez.simulation.world;
 
 import dev.vez.domain.command.CancelMessages;
+import dev.vez.domain.command.ChangeSchedule;
 import dev.vez.domain.command.PublishMessages;
 import dev.vez.domain.command.RunSchedules;
 import dev.vez.domain.id.MessageId;
@@ -8,6 +9,7 @@ import dev.vez.domain.id.QueueId;
 import dev.vez.domain.message.Bytes;
 import dev.vez.domain.message.NewMessage;
 import dev.vez.domain.message.Publication;
+import dev.vez.domain.record.KeyState;
 import dev.vez.domain.record.LaneMessageRecord;
 import dev.vez.domain.record.LeaseRecord;
 import dev.vez.domain.record.MessageRecord;
@@ -20,6 +22,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Extracts from an entry which messages it has accepted, and which keys it has cancelled. */
@@ -40,6 +43,10 @@ final class PublishReading {
   /** The keys that it has cancelled, maybe before it published them again. */
   final Set<QueueKey> cancelled = new HashSet<>();
 
+  /** The keys that the proposed runs of schedules must get. */
+  final Map<MessageId, String> runKeys = new HashMap<>();
+
+  private final Set<QueueKey> runNow = new HashSet<>();
   private final Set<Bytes> payloads = new HashSet<>();
   private final Set<QueueKey> published = new HashSet<>();
 
@@ -72,11 +79,15 @@ final class PublishReading {
             }
           }
         }
+      } else if (each.command() instanceof ChangeSchedule(var queue, var key, var action)
+          && action == ChangeSchedule.Action.RUN_NOW) {
+        runNow.add(new QueueKey(queue, key));
       } else if (each.command() instanceof RunSchedules runs) {
         for (RunSchedules.Answer answer : runs.answers()) {
           NewMessage run = answer.run();
           if (run != null && placed.contains(run.id())) {
             accepted.put(run.id(), run);
+            runKeys.put(run.id(), KeyState.Schedule.runKeyOf(answer.uniqueKey()));
           }
         }
       } else if (each.command() instanceof CancelMessages(var queue, var cancelledKeys)) {
@@ -106,5 +117,12 @@ final class PublishReading {
   /** Whether the entry has accepted a message or a schedule with this key. */
   boolean hasPublished(QueueId queue, String key) {
     return published.contains(new QueueKey(queue, key));
+  }
+
+  /** Whether the entry has changed, cancelled or triggered the schedule whose run has this key. */
+  boolean mayCancelRun(@Nullable QueueKey run) {
+    return Stream.concat(keys.keySet().stream(), runNow.stream())
+        .anyMatch(
+            it -> new QueueKey(it.queue(), KeyState.Schedule.runKeyOf(it.uniqueKey())).equals(run));
   }
 }

@@ -1,18 +1,22 @@
 package dev.vez.simulation.world;
 
 import dev.vez.domain.command.CancelMessages;
+import dev.vez.domain.command.ChangeSchedule;
+import dev.vez.domain.command.DeclareSchedules;
 import dev.vez.domain.command.PublishMessages;
 import dev.vez.domain.command.RunSchedules;
+import dev.vez.domain.command.SetClockOffset;
 import dev.vez.domain.id.MessageId;
-import dev.vez.domain.id.MessagePosition;
 import dev.vez.domain.id.QueueId;
 import dev.vez.domain.message.MessageMetadata;
 import dev.vez.domain.message.NewMessage;
 import dev.vez.domain.message.Publication;
 import dev.vez.domain.message.Recurrence;
 import dev.vez.domain.message.RowKind;
+import dev.vez.domain.record.DeclaredSchedulesRecord;
 import dev.vez.domain.record.DelayedMessageRecord;
 import dev.vez.domain.record.FlowRecord;
+import dev.vez.domain.record.GroupRecord;
 import dev.vez.domain.record.KeyState;
 import dev.vez.domain.record.LaneMessageRecord;
 import dev.vez.domain.record.LeaseRecord;
@@ -34,6 +38,7 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -46,7 +51,22 @@ final class UniqueKeyLedger {
   private static final long ASK_AGAIN_MICROS = 10_000_000;
 
   /** What a schedule should be. */
-  private record Plan(MessageId id, Recurrence rule, long dueMicros, MessagePosition lastRun) {}
+  private record Plan(
+      MessageId id, Recurrence rule, long dueMicros, boolean isPaused, long requestedMicros) {
+    long askMicros() {
+      return requestedMicros == 0 ? dueMicros : requestedMicros;
+    }
+
+    Plan with(boolean newPaused, long newRequestedMicros) {
+      return new Plan(id, rule, dueMicros, newPaused, newRequestedMicros);
+    }
+  }
+
+  /** The payload of the last run of each schedule, by the key of the run. */
+  private final Map<RecordKey, RecordKey> lastRuns = new HashMap<>();
+
+  private final Map<QueueId, List<String>> declared = new HashMap<>();
+  private long clockOffsetMillis;
 
   private final Map<RecordKey, UniqueKeyRecord> names = new HashMap<>();
 
@@ -68,6 +88,43 @@ final class UniqueKeyLedger {
   UniqueKeyLedger(RecordImage image, MessageLedger ledger) {
     this.ledger = ledger;
     image.all().forEach(this::put);
+    image.all().forEach(this::restore);
+  }
+
+  /** Reads what is later derived from the commands. */
+  private void restore(StateRecord record) {
+    switch (record) {
+      case DeclaredSchedulesRecord(var queue, var keys) -> declared.put(queue, keys);
+      case GroupRecord group -> clockOffsetMillis = group.clockOffsetMillis();
+      case UniqueKeyRecord run
+          when messages.containsKey(run.message()) && KeyState.Schedule.isRunKey(run.uniqueKey()) ->
+          lastRuns.put(
+              run.key(),
+              new RecordKey.OfPayload(
+                  run.queue(), Objects.requireNonNull(messages.get(run.message())).published()));
+      default -> {}
+    }
+  }
+
+  /**
+   * Replaces each declaration by the publishes and cancellations that it stands for. The workload
+   * uses declared keys for nothing else, so no declaration is rejected.
+   */
+  List<Executed> expand(List<Executed> commands) {
+    List<Executed> expanded = new ArrayList<>();
+    for (Executed each : commands) {
+      if (each.command() instanceof DeclareSchedules(var queue, var schedules, _)) {
+        List<String> keys = schedules.stream().map(it -> it.publication().uniqueKey()).toList();
+        List<String> ended = new ArrayList<>(declared.getOrDefault(queue, List.of()));
+        ended.removeAll(keys);
+        declared.put(queue, keys);
+        expanded.add(new Executed(new PublishMessages(queue, schedules), List.of()));
+        expanded.add(new Executed(new CancelMessages(queue, ended), List.of()));
+      } else {
+        expanded.add(each);
+      }
+    }
+    return expanded;
   }
 
   /** Whether any schedule or kept outcome exists. */
@@ -133,7 +190,7 @@ final class UniqueKeyLedger {
 
   private static @Nullable Plan planOf(@Nullable UniqueKeyRecord name) {
     return name != null && name.state() instanceof KeyState.Schedule it
-        ? new Plan(name.message(), it.rule(), it.dueMicros(), MessagePosition.NONE)
+        ? new Plan(name.message(), it.rule(), it.dueMicros(), it.isPaused(), it.requestedMicros())
         : null;
   }
 
@@ -191,6 +248,8 @@ final class UniqueKeyLedger {
                 .forEach(message -> publish(publish.queue(), message));
         case CancelMessages(var queue, var cancelled) ->
             cancelled.forEach(name -> plans.put(keyOf(queue, name), null));
+        case ChangeSchedule(var queue, var name, var action) -> change(keyOf(queue, name), action);
+        case SetClockOffset(var millis) -> clockOffsetMillis = millis;
         case RunSchedules(var queue, var answers, _) ->
             answers.forEach(answer -> run(keyOf(queue, answer.uniqueKey()), answer));
         default -> {}
@@ -219,9 +278,47 @@ final class UniqueKeyLedger {
                   rule,
                   earlier != null && earlier.rule().equals(rule)
                       ? earlier.dueMicros()
-                      : nowMicros + firstDelayMillis * 1_000,
-                  earlier == null ? MessagePosition.NONE : earlier.lastRun())
+                      : nowMicros + delayMillis(key, rule, firstDelayMillis) * 1_000,
+                  earlier != null && earlier.isPaused(),
+                  earlier == null ? 0 : earlier.requestedMicros())
               : null);
+    }
+
+    /** A new interval counts from the last run, if there was one. */
+    private long delayMillis(RecordKey key, Recurrence rule, long firstDelayMillis) {
+      UniqueKeyRecord name = names.get(key);
+      long lastMillis =
+          name != null && name.state() instanceof KeyState.Schedule it ? it.runs().lastMillis() : 0;
+      long sinceMillis = Math.max(0, nowMicros / 1_000 + clockOffsetMillis - lastMillis);
+      return lastMillis == 0 || !rule.isInterval()
+          ? firstDelayMillis
+          : Math.max(0, rule.everyMillis() - sinceMillis);
+    }
+
+    private void change(RecordKey.OfUniqueKey key, ChangeSchedule.Action action) {
+      Plan plan = plans.get(key);
+      if (plan == null) {
+        return;
+      }
+      if (action != ChangeSchedule.Action.RUN_NOW) {
+        plans.put(key, plan.with(action == ChangeSchedule.Action.PAUSE, plan.requestedMicros()));
+        return;
+      }
+      RecordKey lastRun = lastRuns.get(runKeyOf(key));
+      Plan stored = planOf(names.get(key));
+      // A run that has ended in this entry may have done so before or after the command.
+      boolean isFree =
+          removedPayloads.contains(lastRun)
+              ? stored != null && stored.requestedMicros() != 0
+              : !payloads.contains(lastRun);
+      if (isFree && plan.requestedMicros() == 0) {
+        plans.put(key, plan.with(plan.isPaused(), nowMicros));
+      }
+    }
+
+    private static RecordKey runKeyOf(RecordKey.OfUniqueKey schedule) {
+      return new RecordKey.OfUniqueKey(
+          schedule.queue(), KeyState.Schedule.runKeyOf(schedule.uniqueKey()));
     }
 
     private void run(RecordKey.OfUniqueKey key, RunSchedules.Answer answer) {
@@ -230,38 +327,44 @@ final class UniqueKeyLedger {
       MessageMetadata started = run == null ? null : messages.get(run.id());
       if (plan == null
           || !plan.id().equals(answer.schedule())
-          || plan.dueMicros() != answer.dueMicros()
+          || plan.askMicros() != answer.dueMicros()
           || isCancelled(key, plan)) {
         if (started != null && started.published().index() == index) {
           misstep(Invariant.SCHEDULES_ON_TIME, "an outdated answer has started a run: " + answer);
         }
         return;
       }
-      RecordKey lastRun = new RecordKey.OfPayload(key.queue(), plan.lastRun());
+      RecordKey lastRun = lastRuns.get(runKeyOf(key));
+      boolean isExtra = plan.requestedMicros() != 0;
+      boolean isOmitted = plan.isPaused() && !isExtra;
       boolean isRunning = payloads.contains(lastRun);
-      if (nowMicros < plan.dueMicros()) {
+      if (started != null && isOmitted) {
+        misstep(Invariant.SCHEDULES_ON_TIME, "a paused schedule has started a run: " + plan);
+      } else if (nowMicros < plan.askMicros()) {
         misstep(Invariant.SCHEDULES_ON_TIME, "a run is early: " + plan);
       } else if (started != null && isRunning) {
         misstep(Invariant.SCHEDULES_ON_TIME, "a run overlaps the previous one: " + plan);
       } else if (run != null
           && started == null
           && !isRunning
+          && !isOmitted
           && !removedPayloads.contains(lastRun)
           && !isUncertain(key.queue())) {
         misstep(Invariant.SCHEDULES_ON_TIME, "a run was skipped without a cause: " + plan);
+      }
+      if (started != null) {
+        lastRuns.put(runKeyOf(key), new RecordKey.OfPayload(key.queue(), started.published()));
+      }
+      if (isExtra) {
+        plans.put(key, plan.with(plan.isPaused(), 0));
+        return;
       }
       long next =
           plan.rule().isInterval() ? plan.dueMicros() : nowMicros + answer.delayMillis() * 1_000;
       while (next <= nowMicros && plan.rule().isInterval()) {
         next += plan.rule().everyMillis() * 1_000;
       }
-      plans.put(
-          key,
-          new Plan(
-              plan.id(),
-              plan.rule(),
-              next,
-              started == null ? plan.lastRun() : started.published()));
+      plans.put(key, new Plan(plan.id(), plan.rule(), next, plan.isPaused(), 0));
     }
 
     /** Whether an earlier entry has begun to cancel the tenant of a schedule. */
@@ -290,12 +393,13 @@ final class UniqueKeyLedger {
           misstep(Invariant.SCHEDULES_ON_TIME, "a schedule should be " + plan + ", but is " + now);
         } else if (plan != null
             && now != null
-            && now.place().micros() > Math.max(plan.dueMicros(), nowMicros + ASK_AGAIN_MICROS)) {
+            && now.place().micros() > Math.max(plan.askMicros(), nowMicros + ASK_AGAIN_MICROS)) {
           misstep(Invariant.SCHEDULES_ON_TIME, "a schedule was postponed: " + now);
         }
       }
       if (earlier != null
           && !deleted.contains(key.queue())
+          && !KeyState.Schedule.isRunKey(key.uniqueKey())
           && !ledger.mayHaveRegained(key.uniqueKey())) {
         judgeOutcome(earlier, now);
       }
