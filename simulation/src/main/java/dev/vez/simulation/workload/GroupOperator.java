@@ -17,6 +17,7 @@ import dev.vez.simulation.cluster.SimulatedCluster;
 import dev.vez.simulation.world.FaultKind;
 import dev.vez.simulation.world.SeededRandom;
 import dev.vez.simulation.world.World;
+import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
@@ -128,9 +129,13 @@ final class GroupOperator {
             Target.ofQueue(queue),
             SettingsChange.Mode.CREATE,
             Settings.of(Setting.VISIBILITY_TIMEOUT, 5_000));
+    // The audits tell messages apart by their payloads.
+    long number = world.nextNumber();
     PublishInput.Message message =
         new PublishInput.Message(
-            MessageContent.of(Map.of(), Bytes.wrap(new byte[SentMessage.SIZE_MIN])),
+            MessageContent.of(
+                Map.of(),
+                Bytes.wrap(ByteBuffer.allocate(SentMessage.SIZE_MIN).putLong(number).array())),
             "",
             new PublishOptions(PublishOptions.UNSET, 0, "", 0));
     calls.ask(
@@ -139,8 +144,7 @@ final class GroupOperator {
             calls.call(
                 node ->
                     node.messaging()
-                        .publish(
-                            new PublishInput(queue, List.of(message), world.nextNumber(), null)),
+                        .publish(new PublishInput(queue, List.of(message), number, null)),
                 _ -> {}));
   }
 
