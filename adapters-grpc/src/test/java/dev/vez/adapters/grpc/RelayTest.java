@@ -8,6 +8,7 @@ import dev.vez.adapters.grpc.codec.Failure;
 import dev.vez.adapters.grpc.codec.Publisher;
 import dev.vez.adapters.grpc.codec.Subscriber;
 import dev.vez.adapters.grpc.peers.GrpcPeerTransport;
+import dev.vez.domain.access.Grant;
 import dev.vez.domain.access.Permissions;
 import dev.vez.domain.id.GroupId;
 import dev.vez.domain.id.MessageId;
@@ -456,6 +457,21 @@ class RelayTest {
     assertThat(leader.messaging.enqueued)
         .extracting(each -> each.queue())
         .containsExactly("billing", "billing");
+  }
+
+  @Test
+  void shouldNotBindAPublishStreamToTheGroupOfAForbiddenQueue() throws Exception {
+    hasGroups = true;
+    Permissions onlyOrders =
+        Permissions.of(false, List.of(new Grant(Grant.Kind.PRODUCE, "orders")));
+    follower.access.anyone.permissions = onlyOrders;
+    leader.access.anyone.permissions = onlyOrders;
+
+    Publisher publisher =
+        new Publisher(channel).read(10).send(1, "billing", "a").send(2, "orders", "b");
+
+    assertThat(Eventually.next(publisher.responses).getSequence()).isEqualTo(1);
+    assertThat(Eventually.next(publisher.responses).getFailure().getReason()).isEmpty();
   }
 
   @Test

@@ -7,6 +7,7 @@ import dev.vez.adapters.grpc.codec.ParsedRequest.Understood;
 import dev.vez.adapters.grpc.connection.CallOrigin;
 import dev.vez.domain.id.GroupId;
 import dev.vez.domain.message.Bytes;
+import dev.vez.ports.api.Caller;
 import dev.vez.ports.api.Route;
 import dev.vez.ports.api.UseCases;
 import dev.vez.ports.result.Rejection;
@@ -212,13 +213,16 @@ public final class MethodBindings {
       MethodDescriptor<Q, A> method,
       Function<Q, Route> route,
       BiFunction<ServerCall<ParsedRequest<Q>, A>, CallScope, L> listener) {
-    return stream(method, route, listener, _ -> {});
+    return stream(method, (request, _) -> route.apply(request), listener, _ -> {});
   }
 
-  /** Binds such a method with an action that runs before each call is routed. */
+  /**
+   * Binds such a method with a route that depends on the caller, and an action that runs before
+   * each call is routed.
+   */
   public <Q, A, L extends ServerCall.Listener<ParsedRequest<Q>> & OpenCall> MethodBindings stream(
       MethodDescriptor<Q, A> method,
-      Function<Q, Route> route,
+      BiFunction<Q, Caller, Route> route,
       BiFunction<ServerCall<ParsedRequest<Q>, A>, CallScope, L> listener,
       Consumer<ServerCall<?, ?>> onStart) {
     return bind(
@@ -227,7 +231,7 @@ public final class MethodBindings {
           onStart.accept(call);
           return relay.stream(
               call,
-              route,
+              request -> route.apply(request, CallOrigin.of(call).caller()),
               calls,
               group -> {
                 CallScope scope = scope(call, group);

@@ -95,6 +95,16 @@ public final class PublishStream extends StreamCall<PublishRequest, PublishRespo
         : Optional.empty();
   }
 
+  /**
+   * Routes a stream by its first request. A forbidden queue counts as one of {@code default}, as in
+   * {@code FindGroups}: producers send it on the stream that they use for that group.
+   */
+  public static Route route(PublishRequest first, Caller caller) {
+    return caller.permissions().allows(Grant.Kind.PRODUCE, first.getQueue())
+        ? Route.ofQueue(first.getQueue())
+        : Route.DEFAULT;
+  }
+
   @Override
   public void onMessage(ParsedRequest<PublishRequest> message) {
     switch (message) {

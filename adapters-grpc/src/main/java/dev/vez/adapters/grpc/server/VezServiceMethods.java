@@ -64,7 +64,7 @@ final class VezServiceMethods {
     return new MethodBindings(new VezServiceGrpc.VezServiceImplBase() {}, useCases, relay, calls)
         .stream(
                 VezServiceGrpc.getPublishMethod(),
-                byQueue(PublishRequest::getQueue),
+                PublishStream::route,
                 (call, by) -> new PublishStream(call, by, relay.router(), maxPublishBytes, calls),
                 call -> PublishStream.greet(call, relay.router(), maxPublishBytes))
             .unaryHere(
