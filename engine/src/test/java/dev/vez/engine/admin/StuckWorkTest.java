@@ -147,7 +147,7 @@ class StuckWorkTest {
     assertThat(explain("acme").problems()).extracting(Problem::lane).containsExactly(lane);
     assertThat(explain("acme").lastStarts()).isEmpty();
 
-    node.accepted(node.engine().maintenance().pauseLane(QUEUE, "acme", lane, DAY));
+    node.accepted(node.engine().maintenance().pause(QUEUE, "acme", lane, DAY));
     assertThat(kindsAfter(0)).as("paused on purpose").doesNotContain(Kind.BLOCKED);
   }
 
