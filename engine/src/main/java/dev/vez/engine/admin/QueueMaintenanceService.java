@@ -1,5 +1,6 @@
 package dev.vez.engine.admin;
 
+import dev.vez.domain.catalogue.Catalogue;
 import dev.vez.domain.command.ChangeBatch;
 import dev.vez.domain.command.ChangeMessage;
 import dev.vez.domain.command.ChangeSchedule;
@@ -116,9 +117,34 @@ public final class QueueMaintenanceService implements QueueMaintenance {
   @Override
   public CompletionStage<Result<Long>> retry(String queue, SweepTask.Retry filter) {
     Rejection problem = RequestValidator.existingQueue("queue", queue);
-    return admitUntilStarted(
-        problem == null ? checks.filters(filter.tenant(), filter.lane(), filter.error()) : problem,
-        answer -> purging.start(queue, filter, answer));
+    CompletionStage<Result<Long>> retried =
+        admitUntilStarted(
+            problem == null
+                ? checks.filters(filter.tenant(), filter.lane(), filter.error())
+                : problem,
+            answer -> purging.start(queue, filter, answer));
+    return Result.then(
+        retried,
+        count -> count == 0 && Catalogue.isDeadLetterName(queue) ? suggestRedrive(queue) : retried);
+  }
+
+  /** Rejects a retry that has found nothing in a dead-letter queue, unless it has workers. */
+  private CompletionStage<Result<Long>> suggestRedrive(String name) {
+    Rejection mistake =
+        new Rejection.InvalidArgument(
+            "queue",
+            "is a dead-letter queue in which no matching job awaits a retry. To run dead letters"
+                + " again, use Redrive (vez redrive)");
+    CompletionStage<Result<Boolean>> hasNoWorkers =
+        queueCalls.admit(
+            /* problem= */ null,
+            name,
+            queue -> group.ask(_ -> group.consumers(queue.id(), 1).isEmpty()));
+    return Result.then(
+        hasNoWorkers,
+        isMistake ->
+            CompletableFuture.completedFuture(
+                isMistake ? Result.rejected(mistake) : Result.accepted(0L)));
   }
 
   @Override

@@ -3,6 +3,7 @@ package dev.vez.engine.admin;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.vez.domain.config.GroupSettings;
+import dev.vez.domain.record.SweepTask;
 import dev.vez.engine.EngineOptions;
 import dev.vez.engine.RecordingSink;
 import dev.vez.engine.TestNode;
@@ -48,6 +49,19 @@ class PurgeTest {
     assertThat(node.summary(QUEUE).depth()).as("leased messages remain").isEqualTo(2);
     node.scheduler.runReady();
     assertThat(sink.deliveries()).hasSize(2);
+  }
+
+  @Test
+  void shouldSuggestARedriveInsteadOfARetryUnlessDeadLettersHaveWorkers() {
+    QueueMaintenance maintenance = node.engine().maintenance();
+    var all = new SweepTask.Retry(null, "", null);
+
+    assertThat(node.accepted(maintenance.retry(QUEUE, all))).isZero();
+    assertThat(node.rejected(maintenance.retry("orders.dlq", all))).asString().contains("Redrive");
+
+    node.consume("orders.dlq", 1);
+    node.scheduler.runReady();
+    assertThat(node.accepted(maintenance.retry("orders.dlq", all))).isZero();
   }
 
   @Test

@@ -56,7 +56,7 @@ public interface QueueMaintenance {
 
   /**
    * Ends the retry delays of failed messages, and completes with their number. Continues like a
-   * {@link #purge}.
+   * {@link #purge}. Rejected if it retries nothing in a dead-letter queue without workers.
    */
   CompletionStage<Result<Long>> retry(String queue, SweepTask.Retry filter);
 
