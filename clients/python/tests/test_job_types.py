@@ -148,6 +148,7 @@ def test_options_replace_or_extend_the_defaults():
         (lambda: vez.JobType("t", dict, queue="q", retries=3), "unknown option. Expected one of: max_attempts"),
         (lambda: vez.JobType("t", dict, queue="q", keep=1).message({}, idempotency_key="k"), "type t sets keep"),
         (lambda: vez.Client().lookup({"queue": "q", "unique_key": "k"}), "pass vez.Published"),
+        (lambda: vez.Client().publish(ping, {}), r"job_type\.message\(payload\)"),
         (lambda: ping.message({}, type="other"), "type cannot be set"),
         (lambda: ping.handler(lambda job: None), "two arguments"),
         (lambda: vez.route(), "at least one"),

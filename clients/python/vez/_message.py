@@ -239,6 +239,8 @@ def encode_single(first: Message | str, payload: object, options: MessageOptions
         if options or payload is not ABSENT:
             raise TypeError(f"{min(options, default='payload')} must be passed where the message is created")
         message = first
+    elif callable(getattr(first, "message", None)):  # A JobType, whose module imports this one.
+        raise TypeError("A job type is not a message or a queue. Pass job_type.message(payload)")
     elif payload is ABSENT:
         raise _arguments.wrong_type("message", "a vez.Message(queue, payload)", first)
     else:
