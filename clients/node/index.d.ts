@@ -565,8 +565,8 @@ export interface ClientOptions {
   middleware?: readonly Middleware[];
 
   /**
-   * Returns headers for each published message, such as a request ID. It runs in the caller's context. Undefined values
-   * are omitted, and the message's own headers take precedence.
+   * Returns headers for all messages except schedules, such as a request ID. It runs in the caller's context.
+   * Undefined values are omitted, and the message's own headers take precedence.
    */
   headers?: () => Record<string, string | undefined>;
 

@@ -197,9 +197,9 @@ const encode = (message, isFollowUp = false) => {
   return message[ENCODE](isFollowUp);
 };
 
-/** Applies the client's option `headers` to a vez.v1.NewMessage, whose own headers take precedence. */
+/** Applies the client's option `headers` to a vez.v1.NewMessage, except a schedule. Its own headers take precedence. */
 const addHeaders = (message, headers) => {
-  if (headers) {
+  if (headers && !message.repeat) {
     const given = record('headers()', headers(), HEADERS_MAX, (field, value) =>
       value === undefined ? value : unicode(field, value),
     );

@@ -66,6 +66,12 @@ test('adds headers to every kind of message', async (t) => {
   }
 });
 
+test('adds no headers to a schedule', (t) => {
+  const schedule = new Message('q', 'x', { headers: { b: 'own' }, uniqueKey: 'k', everyMs: 60_000 });
+  const { options } = clientOf(t, { headers: () => ({ a: 'added' }) }).outboxRow(schedule);
+  assert.deepEqual({ ...root.lookupType('vez.v1.NewMessage').decode(options).headers }, { b: 'own' });
+});
+
 test('logs the first failure and the dead letter as errors, with fields', async (t) => {
   const lines = [];
   const child = ({ err, ...fields }) => ({

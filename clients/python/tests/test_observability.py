@@ -103,6 +103,12 @@ def test_invalid_options():
         vez.AsyncClient(middleware=[skip])
 
 
+def test_schedule_gets_no_context_headers():
+    with vez.Client(headers=lambda: {"a": "added"}) as client:
+        row = client.outbox_row(vez.Message("q", "x", headers={"b": "own"}, unique_key="k", every=60))
+    assert service_pb2.NewMessage.FromString(row["options"]).headers == {"b": "own"}
+
+
 def test_headers_reach_every_kind_of_message(broker, queue):
     message, first = vez.Message(queue, "x", headers={"b": "own"}), broker.create_queue()
     expected = {"a": "added", "b": "own"}

@@ -84,8 +84,8 @@ class Client:
         middleware: functions ``(job, next)`` that run around each handler, the first outermost. ``next()`` returns the
             handler's result or raises its error. A middleware must call it once, or raise an error such as a `Verdict`.
             It cannot change the result or suppress a failure.
-        headers: a function that returns headers for each published message, such as a request ID. It runs in the
-            caller's context. None values are omitted, and the message's own headers take precedence.
+        headers: a function that returns headers for all messages except schedules, such as a request ID. It runs in
+            the caller's context. None values are omitted, and the message's own headers take precedence.
     """
 
     def __init__(

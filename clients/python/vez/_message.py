@@ -249,8 +249,8 @@ def encode_single(first: Message | str, payload: object, options: MessageOptions
 
 
 def add_headers(message: service_pb2.NewMessage, headers: Headers | None) -> None:
-    """Applies the client's option ``headers``. The message's own headers take precedence."""
-    if headers is not None:
+    """Applies the client's option ``headers``, except to a schedule. The message's own headers take precedence."""
+    if headers is not None and not message.HasField("repeat"):
         for key, value in _arguments.mapping("result of headers()", headers()).items():
             if value is not None and key not in message.headers:
                 message.headers[key] = _arguments.text(f"headers()[{key!r}]", value)

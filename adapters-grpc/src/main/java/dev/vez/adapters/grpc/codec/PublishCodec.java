@@ -50,9 +50,7 @@ public final class PublishCodec {
     for (NewMessage message : request.getMessagesList()) {
       messages.add(
           new PublishInput.Message(
-              MessageContent.ofRequest(encoded.next()),
-              message.getIdempotencyKey(),
-              options(message)));
+              content(message, encoded.next()), message.getIdempotencyKey(), options(message)));
     }
     PublishInput input = new PublishInput(request.getQueue(), messages, origin, stream);
     var retry = request.getRetry();
@@ -70,21 +68,29 @@ public final class PublishCodec {
   public static PublishInput declaration(DeclareSchedulesRequest request, long origin) {
     List<PublishInput.Message> messages = new ArrayList<>();
     for (NewMessage message : request.getSchedulesList()) {
-      byte[] encoded = new byte[message.getSerializedSize()];
-      CodedOutputStream out = CodedOutputStream.newInstance(encoded);
-      out.useDeterministicSerialization();
-      try {
-        message.writeTo(out);
-      } catch (IOException impossible) {
-        throw new UncheckedIOException(impossible); // The array has the exact size.
-      }
       messages.add(
           new PublishInput.Message(
-              MessageContent.ofRequest(Bytes.wrap(encoded)),
-              message.getIdempotencyKey(),
-              options(message)));
+              canonicalContent(message), message.getIdempotencyKey(), options(message)));
     }
     return new PublishInput(request.getQueue(), messages, origin, /* stream= */ null);
+  }
+
+  /** Returns the content of a message. Only a schedule is encoded again. */
+  static MessageContent content(NewMessage message, Bytes encoded) {
+    return message.hasRepeat() ? canonicalContent(message) : MessageContent.ofRequest(encoded);
+  }
+
+  /** Sorts fields, headers and limits, because a schedule with other bytes counts as changed. */
+  private static MessageContent canonicalContent(NewMessage message) {
+    byte[] encoded = new byte[message.getSerializedSize()];
+    CodedOutputStream out = CodedOutputStream.newInstance(encoded);
+    out.useDeterministicSerialization();
+    try {
+      message.writeTo(out);
+    } catch (IOException impossible) {
+      throw new UncheckedIOException(impossible); // The array has the exact size.
+    }
+    return MessageContent.ofRequest(Bytes.wrap(encoded));
   }
 
   static PublishOptions options(NewMessage message) {

@@ -5,7 +5,6 @@ import dev.vez.domain.message.Bytes;
 import dev.vez.domain.message.LeasedMessage;
 import dev.vez.domain.message.LimitAmount;
 import dev.vez.domain.message.WorkReport;
-import dev.vez.ports.delivery.MessageContent;
 import dev.vez.ports.delivery.SettleInput;
 import dev.vez.ports.delivery.Settled;
 import dev.vez.ports.delivery.Settlement;
@@ -101,7 +100,7 @@ public final class SettleCodec {
           publish.add(
               new Settlement.AckAndPublish.Next(
                   each.getQueue(),
-                  MessageContent.ofRequest(published.next()),
+                  PublishCodec.content(next, published.next()),
                   next.getIdempotencyKey(),
                   PublishCodec.options(next)));
         }

@@ -2,8 +2,12 @@ package dev.vez.adapters.grpc.codec;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.vez.adapters.grpc.codec.ParsedRequest.Understood;
+import dev.vez.domain.message.Bytes;
 import dev.vez.ports.api.PublishInput;
 import dev.vez.protos.vez.v1.DeclareSchedulesRequest;
+import dev.vez.protos.vez.v1.NewMessage;
+import dev.vez.protos.vez.v1.PublishRequest;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -19,5 +23,23 @@ class PublishCodecTest {
 
     assertThat(messages.getFirst().content().encoded())
         .isEqualTo(messages.getLast().content().encoded());
+  }
+
+  @Test
+  void shouldEncodeAPublishedScheduleLikeADeclaredOne() {
+    NewMessage.Builder schedule = NewMessage.newBuilder().putHeaders("b", "2").putHeaders("a", "1");
+    schedule.putLimits("y", 2).putLimits("x", 1).getRepeatBuilder().setEveryMs(1_000);
+    PublishRequest request = PublishRequest.newBuilder().addMessages(schedule).build();
+    var declaration = DeclareSchedulesRequest.newBuilder().addSchedules(schedule).build();
+
+    PublishInput published =
+        PublishCodec.input(
+            new Understood<>(
+                request, Bytes.wrap(request.toByteArray()), request.getSerializedSize()),
+            1,
+            null);
+
+    assertThat(published.messages().getFirst().content())
+        .isEqualTo(PublishCodec.declaration(declaration, 1).messages().getFirst().content());
   }
 }
