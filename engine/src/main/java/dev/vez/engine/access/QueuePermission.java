@@ -44,16 +44,22 @@ final class QueuePermission {
       return RequiredRole.GLOBAL_ADMIN.check(permissions); // Its messages may name any source.
     }
     String owner = Catalogue.isDeadLetterName(deadLetters) ? Catalogue.partnerOf(deadLetters) : "";
-    Stream<String> sources =
-        queues.all().stream()
-            .filter(each -> each.deadLetterQueue().equals(deadLetters))
-            .map(QueueDescriptor::name)
-            .sorted();
-    return Stream.concat(Stream.of(deadLetters, owner, destination), sources)
+    return Stream.of(deadLetters, owner, destination)
         .filter(name -> !name.isEmpty())
         .flatMap(name -> Stream.ofNullable(check(permissions, Grant.Kind.ADMIN, name)))
         .findFirst()
-        .orElse(null);
+        .orElse(checkSources(permissions, queues, deadLetters));
+  }
+
+  /** The error does not name the source, which the caller may not be allowed to see. */
+  private static @Nullable Rejection checkSources(
+      Permissions permissions, CatalogueView queues, String deadLetters) {
+    return queues.all().stream()
+            .filter(each -> each.deadLetterQueue().equals(deadLetters))
+            .allMatch(each -> permissions.allows(Grant.Kind.ADMIN, each.name()))
+        ? null
+        : new Rejection.PermissionDenied(
+            "a redrive requires admin permission for every queue that sends its dead letters here; ask an admin of all queues");
   }
 
   /**

@@ -344,7 +344,8 @@ class CheckedQueueAdminTest {
     assertThat(node.rejected(redrive(application, "orders.dlq", "theirs")).toString())
         .contains("admin:theirs");
     assertThat(node.rejected(redrive(application, "shared", "")).toString())
-        .contains("admin:theirs");
+        .contains("every queue that sends its dead letters here")
+        .doesNotContain("theirs");
     assertThat(node.accepted(redrive(application, "orders.dlq", ""))).isOne();
   }
 
