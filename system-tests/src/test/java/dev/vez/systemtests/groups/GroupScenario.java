@@ -38,7 +38,7 @@ abstract class GroupScenario {
     cluster =
         new TestCluster(
             BrokerSpec.in(folder.path())
-                .withJvmFlags("-Xmx256m", "-XX:+UseSerialGC")
+                .withJvmFlags("-Xmx320m", "-XX:+UseSerialGC")
                 .withSettings(
                     Map.ofEntries(
                         Map.entry("auth.bootstrap_apikey", '"' + ROOT + '"'),

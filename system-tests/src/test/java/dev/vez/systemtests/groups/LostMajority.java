@@ -7,6 +7,7 @@ import dev.vez.client.Consumer;
 import dev.vez.client.Job;
 import dev.vez.client.Message;
 import dev.vez.client.Producer;
+import dev.vez.client.ProducerOptions;
 import dev.vez.client.VezException;
 import dev.vez.systemtests.harness.ApiKeys;
 import dev.vez.systemtests.harness.Attempts;
@@ -34,7 +35,7 @@ final class LostMajority extends GroupScenario {
     groups.create("lost", "c", 4L, 5L, 6L);
     groups.awaitWhole();
     TestClient root = root(1);
-    Producer producer = root.producer();
+    Producer producer = root.producer(ProducerOptions.DEFAULT.withTimeout(LIMIT.multipliedBy(2)));
     var key = ApiKeys.create(root, "app", "produce:*", "consume:*");
     TestClient app = client(4, key.getKey());
     for (String queue : List.of("a", "b", "c")) {

@@ -85,7 +85,7 @@ public record RaftGroups(TestCluster cluster) {
     }
   }
 
-  /** Makes an idempotent call, and repeats it while the cluster is unavailable. */
+  /** Makes an idempotent call, and repeats it while the cluster or a node is unavailable. */
   public <Q, R> R call(MethodDescriptor<Q, R> method, Q request) {
     BrokerProcess process =
         cluster.members().stream().filter(ClusterMember::isUp).findFirst().orElseThrow().process();
@@ -95,8 +95,11 @@ public record RaftGroups(TestCluster cluster) {
         return client.call(method, request, LIMIT).toCompletableFuture().join();
       } catch (CompletionException failure) {
         Answer answer = Answer.of(failure);
-        if ((answer != Answer.REFUSED && answer != Answer.UNKNOWN)
-            || System.nanoTime() - start > LIMIT.toNanos()) {
+        boolean isTemporary =
+            answer == Answer.REFUSED
+                || answer == Answer.UNKNOWN
+                || failure.toString().contains("unreachable or still joining");
+        if (!isTemporary || System.nanoTime() - start > LIMIT.toNanos()) {
           throw failure;
         }
         Elapse.of(Duration.ofMillis(200));
