@@ -498,7 +498,7 @@ final class RatisConsensusGroup implements ConsensusGroup {
       endThreads(division, removed);
       removed.join();
     } catch (IOException | RuntimeException e) {
-      LOG.info("Group {}: the division was already closed", name, e);
+      LOG.debug("Group {}: the division was already closed", name, e);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
