@@ -26,6 +26,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Queue;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
@@ -41,7 +42,10 @@ final class JobTap implements ClientInterceptor {
 
   private static final int DISCARD_EVERY = 47;
 
+  private static final long INDEXES_PER_QUEUE = 1_000_000_000;
+
   private final History history;
+  private final CopyOnWriteArrayList<String> queues = new CopyOnWriteArrayList<>();
   private final AtomicLong requests = new AtomicLong();
   private final AtomicLong responses = new AtomicLong();
 
@@ -62,6 +66,9 @@ final class JobTap implements ClientInterceptor {
 
     /** The numbers of unanswered settlements, in the order of their results. */
     private final Queue<List<Long>> unanswered = new ArrayDeque<>();
+
+    /** The number of the queue that the call subscribes to. */
+    private int queue;
 
     TappedCall(ClientCall<Q, R> call) {
       super(call);
@@ -105,6 +112,11 @@ final class JobTap implements ClientInterceptor {
     }
 
     private synchronized void record(SubscribeRequest request) {
+      String name = request.getOpen().getQueue();
+      if (!name.isEmpty()) {
+        queues.addIfAbsent(name);
+        queue = queues.indexOf(name);
+      }
       long now = System.nanoTime();
       for (long i = 0; i < request.getCredit(); i++) {
         credits.add(now);
@@ -114,16 +126,20 @@ final class JobTap implements ClientInterceptor {
       }
       SettleRequest settle = request.getSettle();
       List<Long> sent = new ArrayList<>();
-      settle.getAcksList().forEach(each -> sent.add(requested(Action.ACK, each, 0)));
+      settle.getAcksList().forEach(each -> sent.add(requested(queue, Action.ACK, each, 0)));
       settle
           .getNacksList()
-          .forEach(each -> sent.add(requested(Action.RETURN, each.getLeaseId(), 0)));
+          .forEach(each -> sent.add(requested(queue, Action.RETURN, each.getLeaseId(), 0)));
       settle
           .getExtendsList()
           .forEach(
-              each -> sent.add(requested(Action.EXTEND, each.getLeaseId(), each.getDurationMs())));
-      settle.getDoneList().forEach(each -> sent.add(requested(Action.ACK, each.getLeaseId(), 0)));
-      settle.getReleasesList().forEach(each -> sent.add(requested(Action.RETURN, each, 0)));
+              each ->
+                  sent.add(
+                      requested(queue, Action.EXTEND, each.getLeaseId(), each.getDurationMs())));
+      settle
+          .getDoneList()
+          .forEach(each -> sent.add(requested(queue, Action.ACK, each.getLeaseId(), 0)));
+      settle.getReleasesList().forEach(each -> sent.add(requested(queue, Action.RETURN, each, 0)));
       unanswered.add(sent);
     }
 
@@ -133,7 +149,7 @@ final class JobTap implements ClientInterceptor {
         history.add(
             creditAt == null
                 ? new JobEvent.Failed("delivery without credit: " + delivery.getMessage().getId())
-                : delivered(delivery, creditAt));
+                : delivered(queue, delivery, creditAt));
       }
       for (SettleResponse settled : response.getSettledList()) {
         List<Long> sent = unanswered.remove();
@@ -146,18 +162,18 @@ final class JobTap implements ClientInterceptor {
     }
   }
 
-  private long requested(Action action, ByteString lease, long millis) {
+  private long requested(int queue, Action action, ByteString lease, long millis) {
     long request = requests.incrementAndGet();
-    history.add(new JobEvent.Requested(request, action, leaseOf(lease), millis));
+    history.add(new JobEvent.Requested(request, action, leaseOf(queue, lease), millis));
     return request;
   }
 
-  private static JobEvent delivered(Delivery delivery, long creditAt) {
+  private static JobEvent delivered(int queue, Delivery delivery, long creditAt) {
     BatchCounts counts = delivery.getCounts();
     return new JobEvent.Delivered(
         Task.parse(delivery.getMessage().getPayload().toStringUtf8()),
         delivery.getMessage().getId(),
-        leaseOf(delivery.getLeaseId()),
+        leaseOf(queue, delivery.getLeaseId()),
         creditAt,
         Long.parseLong(delivery.getMessage().getHeadersOrDefault(PARENT_HEADER, "0")),
         delivery.hasCounts()
@@ -170,8 +186,12 @@ final class JobTap implements ClientInterceptor {
             : null);
   }
 
-  /** Lease IDs are log positions, so they tell which of two leases began first. */
-  private static LeaseId leaseOf(ByteString token) {
-    return Objects.requireNonNull(LeaseToken.parse(token)).lease();
+  /**
+   * Lease IDs are log positions, so they tell which of two leases began first. Queues in different
+   * Raft groups have different logs, so each queue gets its own range.
+   */
+  private static LeaseId leaseOf(int queue, ByteString token) {
+    LeaseId lease = Objects.requireNonNull(LeaseToken.parse(token)).lease();
+    return new LeaseId(queue * INDEXES_PER_QUEUE + lease.index(), lease.ordinal());
   }
 }
