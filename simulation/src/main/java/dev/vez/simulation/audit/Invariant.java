@@ -24,7 +24,8 @@ public enum Invariant {
           + " of a shared limit do not count."),
   DELAY_KEPT(
       "In log time, a scheduled or retrying message is not leased before its delay has passed,"
-          + " even after a leader change, unless a bulk retry ends the delay, as it must." + " Repeated replacement does not postpone a message beyond"
+          + " even after a leader change, unless a bulk retry ends the delay, as it must."
+          + " Repeated replacement does not postpone a message beyond"
           + " its maximum delay."),
   EXPIRED_NOT_DELIVERED(
       "In log time, no lease of a message begins after its time to live has ended, even after a"

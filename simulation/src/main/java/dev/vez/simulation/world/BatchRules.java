@@ -265,7 +265,8 @@ final class BatchRules {
             .allBefore()
             .anyMatch(
                 it ->
-                    it.traits().batch() != null && deleted.getOrDefault(it.traits().batch().id(), 0L) > entry.nowMicros()
+                    it.traits().batch() != null
+                        && deleted.getOrDefault(it.traits().batch().id(), 0L) > entry.nowMicros()
                         && hasStarted(it.message().id())
                         && Objects.requireNonNull(entry.now(it.message().id()))
                             .queue()
