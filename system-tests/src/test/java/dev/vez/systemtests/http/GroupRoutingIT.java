@@ -2,7 +2,6 @@ package dev.vez.systemtests.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 
 import com.google.gson.JsonObject;
 import dev.vez.app.config.Config;
@@ -288,8 +287,15 @@ final class GroupRoutingIT {
 
   private static void awaitReady(VezServer node) {
     try (ApiClient api = new ApiClient(node.httpPort())) {
-      Conditions.await(
-          "/ready", () -> assertDoesNotThrow(() -> api.get("/ready")).statusCode() == 200);
+      Conditions.await("/ready", () -> isReady(api));
+    }
+  }
+
+  private static boolean isReady(ApiClient api) {
+    try {
+      return api.get("/ready").statusCode() == 200;
+    } catch (Exception e) {
+      throw new AssertionError("Could not read /ready", e);
     }
   }
 
