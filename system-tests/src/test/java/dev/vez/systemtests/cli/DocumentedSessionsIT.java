@@ -43,6 +43,7 @@ final class DocumentedSessionsIT {
   private static final String OTHER_HOST = "needs a host with this name, see TlsIT";
 
   private static final String BACKUP = "writes to folders of the machine, see BackupIT";
+  private static final String POSTGRES = "needs PostgreSQL, see RelayIT";
 
   /** First commands of the blocks that do not run here, by page, with the reason. */
   private static final Map<String, Map<String, String>> NOT_RUN =
@@ -79,6 +80,20 @@ final class DocumentedSessionsIT {
               BACKUP,
               "vez backup restore /backups/vez --data-dir /var/lib/vez/data",
               BACKUP),
+          "docs/groups.md",
+          Map.of("vez group move billing --nodes 4,5,6", "needs six nodes, see RaftGroupsIT"),
+          "docs/outbox.md",
+          Map.of(
+              "vez relay --print-schema | psql shop",
+              POSTGRES,
+              "vez relay --postgres postgres://relay@localhost/shop --http 127.0.0.1:5581",
+              POSTGRES),
+          "docs/recovery.md",
+          Map.of(
+              "vez store salvage --data-dir data --to data.billing --group 3",
+              "needs a stopped broker, see GroupOperationsIT"),
+          "docs/scaling.md",
+          Map.of("vez pins 'a=a1:5555;b=b1:5555;c=c1:5555'", "needs cells, see CellCommandsIT"),
           "docs/simulation.md",
           Map.of("./vez simulate --seeds 1000", "takes minutes, see SimulateCommandTest"));
 
@@ -115,11 +130,19 @@ final class DocumentedSessionsIT {
     vez("queue", "create", "jobs");
     try (Stream<Path> files = Files.list(ROOT.resolve("docs"))) {
       for (Path page : files.filter(file -> file.toString().endsWith(".md")).sorted().toList()) {
-        if (!page.endsWith("tutorial.md")) {
+        if (!page.endsWith("tutorial.md") && !page.endsWith("groups.md")) {
           run("docs/" + page.getFileName());
         }
       }
     }
+  }
+
+  @Test
+  void shouldRunTheGuideToGroupsOnABrokerThatAllowsThem() throws IOException {
+    server.close();
+    server = VezServer.start(TestConfig.with(folder.resolve("data"), "groups.max=8"));
+
+    run("docs/groups.md");
   }
 
   private void run(String page) throws IOException {
