@@ -57,7 +57,9 @@ final class DocumentedRequestsIT {
     Map<String, String> values = new HashMap<>();
     SoftAssertions problems = new SoftAssertions();
     try (VezServer server =
-        VezServer.start(TestConfig.with(folder.resolve("data"), "http.listen_addr=127.0.0.1:0"))) {
+        VezServer.start(
+            TestConfig.with(
+                folder.resolve("data"), "http.listen_addr=127.0.0.1:0", "groups.max=1"))) {
       for (MatchResult command : COMMAND.matcher(page).results().toList()) {
         String line = command.group(2).replace("localhost:5580", "127.0.0.1:" + server.httpPort());
         for (Map.Entry<String, String> value : values.entrySet()) {
@@ -66,6 +68,8 @@ final class DocumentedRequestsIT {
         String output = run(line);
         if (command.group(1) != null) {
           problems.assertThat(normalized(output)).as(line).isEqualTo(normalized(command.group(3)));
+        } else if (line.endsWith("/MoveGroup")) {
+          problems.assertThat(output).as(line).contains("form a cluster first");
         } else if (!line.contains("ClusterAdmin")) {
           problems.assertThat(output).as(line).doesNotContain("\"code\"");
         }
