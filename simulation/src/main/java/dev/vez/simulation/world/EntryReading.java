@@ -2,6 +2,7 @@ package dev.vez.simulation.world;
 
 import dev.vez.domain.catalogue.CatalogueChange;
 import dev.vez.domain.command.ChangeSettings;
+import dev.vez.domain.command.StartSweep;
 import dev.vez.domain.id.LeaseId;
 import dev.vez.domain.id.QueueId;
 import dev.vez.domain.message.LaneRef;
@@ -13,6 +14,7 @@ import dev.vez.domain.record.Mutation;
 import dev.vez.domain.record.QueueRecord;
 import dev.vez.domain.record.RecordKey;
 import dev.vez.domain.record.Sweep;
+import dev.vez.domain.record.SweepTask;
 import dev.vez.ports.storage.RecordImage;
 import dev.vez.ports.storage.StoreWrite;
 import dev.vez.simulation.audit.Event.Backlog;
@@ -159,11 +161,13 @@ final class EntryReading {
         watch.ledger().isLastAttempt(lease));
   }
 
-  private static List<String> configuredQueues(List<Executed> commands) {
+  private List<String> configuredQueues(List<Executed> commands) {
     List<String> queues = new ArrayList<>();
     for (Executed each : commands) {
       if (each.command() instanceof ChangeSettings(var change, _)) {
         queues.add(change.target().queue());
+      } else if (each.command() instanceof StartSweep(var queue, SweepTask.Rekey _)) {
+        watch.catalogue().nameOf(queue).ifPresent(queues::add);
       }
     }
     return queues;
