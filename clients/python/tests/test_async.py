@@ -30,7 +30,8 @@ def run(broker):
 
 def test_has_the_methods_and_arguments_of_the_threaded_client():
     for name in {name for name in vars(vez.Client) if name[0] != "_"} - {"send", "flush"} | {"__init__"}:
-        threaded, async_ = (inspect.signature(getattr(each, name)).parameters for each in (vez.Client, vez.AsyncClient))
+        members = (getattr(each, name) for each in (vez.Client, vez.AsyncClient))
+        threaded, async_ = (inspect.signature(getattr(each, "fget", each)).parameters for each in members)
         assert [(each.name, each.default) for each in threaded.values()] == [
             (each.name, each.default) for each in async_.values()
         ]
