@@ -906,7 +906,7 @@ export type DeclareSchedulesRequest = {
   queue: string;
   /**
    * At most 1,000 messages with `repeat` and `unique_key`, and without `idempotency_key`; empty to end all
-   * declared schedules. Leave out headers that differ in each call, such as those of a trace.
+   * declared schedules. Omit headers that change between calls, such as trace context.
    */
   schedules: NewMessage[];
 };

@@ -2197,7 +2197,7 @@ type DeclareSchedulesRequest struct {
 
 	Queue string `protobuf:"bytes,1,opt,name=queue,proto3" json:"queue,omitempty"`
 	// At most 1,000 messages with `repeat` and `unique_key`, and without `idempotency_key`; empty to end all
-	// declared schedules. Leave out headers that differ in each call, such as those of a trace.
+	// declared schedules. Omit headers that change between calls, such as trace context.
 	Schedules []*NewMessage `protobuf:"bytes,2,rep,name=schedules,proto3" json:"schedules,omitempty"`
 }
 

@@ -136,7 +136,7 @@ public final class RestoredFolder implements AutoCloseable {
   /**
    * Prepares the stores in {@link #stores} for a new broker, and moves them into place.
    *
-   * @param digests expected checksums of the states by group number, as far as they are known
+   * @param digests expected state checksums by group number; may omit groups
    * @throws StoreException if a store is damaged or empty, or cannot be written
    */
   Contents complete(Map<Integer, String> digests) throws IOException {

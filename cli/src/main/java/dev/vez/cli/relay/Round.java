@@ -27,7 +27,7 @@ final class Round {
   private final Set<Flow> heldBack = new HashSet<>();
 
   /**
-   * Publishes the rows. Those of an unavailable Raft group get no outcome.
+   * Publishes the rows. Rows for an unavailable Raft group get no outcome.
    *
    * @throws StatusRuntimeException if the broker is unavailable. The outcomes so far remain valid
    */

@@ -5,7 +5,7 @@ import dev.vez.domain.id.QueueId;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Repairs a batch. Its outcomes are those of {@link ChangeMessage}.
+ * Repairs a batch. The result is a {@link ChangeMessage.Outcome}.
  *
  * @param queue the queue of the follow-up
  * @param followUp the ID that the follow-up must have; null for any

@@ -2,7 +2,7 @@ package dev.vez.domain.command;
 
 import dev.vez.domain.id.QueueId;
 
-/** Runs, pauses or resumes a schedule. Its outcomes are those of {@link ChangeMessage}. */
+/** Runs, pauses or resumes a schedule. The result is a {@link ChangeMessage.Outcome}. */
 public record ChangeSchedule(QueueId queue, String uniqueKey, Action action)
     implements MessageCommand {
 

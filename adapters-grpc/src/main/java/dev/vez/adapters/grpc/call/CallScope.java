@@ -13,7 +13,7 @@ import dev.vez.ports.api.SettingsAdmin;
 import dev.vez.ports.api.UseCases;
 
 /**
- * The use cases with which this node executes one call: those of its Raft group, for its caller.
+ * The use cases for one call, bound to the call's Raft group and caller.
  *
  * @param origin who makes the call, and over which connection
  */

@@ -65,7 +65,7 @@ final class StallRules {
     if (row.kind() == RowKind.FOLLOW_UP || row.kind() == RowKind.SCHEDULE) {
       return ofKey(flow, traits.uniqueKey(), traits.batch(), nowMicros);
     }
-    // The timestamp of a scheduled message is its due time, unlike that of a retry or snooze.
+    // Only scheduled messages use their due time as their timestamp; retries and snoozes do not.
     if (row.message().publishedAtMillis() > group.wallMillisAt(nowMicros)) {
       noteProgress(traits.batch(), nowMicros);
     }
