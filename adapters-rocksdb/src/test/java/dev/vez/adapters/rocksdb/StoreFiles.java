@@ -23,10 +23,15 @@ final class StoreFiles {
    * RocksDB's lock files, because opening one would release the lock of a store in this process.
    */
   static void copyAsAfterAKill(Path from, Path to) throws IOException {
-    try (var paths = Files.walk(from)) {
+    Files.createDirectories(to);
+    // Files.walk would fail if RocksDB deleted an obsolete file meanwhile.
+    try (var paths = Files.list(from)) {
       for (Path path : paths.toList()) {
-        if (!path.endsWith("LOCK")) {
-          copyUnlessGone(path, to.resolve(from.relativize(path).toString()));
+        Path copy = to.resolve(from.relativize(path).toString());
+        if (Files.isDirectory(path)) {
+          copyAsAfterAKill(path, copy);
+        } else if (!path.endsWith("LOCK")) {
+          copyUnlessGone(path, copy);
         }
       }
     }
