@@ -127,6 +127,14 @@ final class Delivery {
 
   private boolean isStarted;
   private long startedNanos;
+
+  /**
+   * When the handler was called, which starts the job's timeout; null before. This can be long
+   * after {@link #start}, because a process's first job initializes logging and tracing. The
+   * handler's thread writes it without the lock.
+   */
+  private volatile @Nullable Long calledNanos;
+
   private long stoppedNanos;
   private boolean isLost;
 
@@ -297,6 +305,7 @@ final class Delivery {
   @Nullable Failure run(JobHandler handler) {
     try {
       job.checkStop();
+      calledNanos = System.nanoTime();
       handler.handle(job);
       done = Objects.requireNonNullElse(job.effects().done(), done);
       return null;
@@ -312,7 +321,8 @@ final class Delivery {
   /** Returns the reason to stop that time alone gives; null if there is none. */
   @Nullable StopReason overdue(long now) {
     long timeoutNanos = TimeUnit.MILLISECONDS.toNanos(job.timeoutMillis());
-    if (isStarted && timeoutNanos > 0 && now - startedNanos >= timeoutNanos) {
+    Long called = calledNanos;
+    if (called != null && timeoutNanos > 0 && now - called >= timeoutNanos) {
       return StopReason.TIMEOUT;
     }
     return isExpired(now) && TimeUnit.NANOSECONDS.toMillis(now - confirmedNanos) >= KEPT_MILLIS_MIN

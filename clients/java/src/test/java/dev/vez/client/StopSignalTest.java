@@ -260,6 +260,20 @@ final class StopSignalTest {
   }
 
   @Test
+  void shouldStartTheTimeoutWhenTheHandlerIsCalled() {
+    var sent =
+        dev.vez.protos.vez.v1.Delivery.newBuilder().setLeaseMs(3_600_000).setTimeoutMs(1).build();
+    long now = System.nanoTime();
+    Delivery delivery = new Delivery(sent, JsonCodec.DEFAULT, now);
+    delivery.start(now);
+    assertThat(delivery.overdue(now + seconds(1))).isNull();
+
+    assertThat(delivery.run(_ -> {})).isNull();
+
+    assertThat(delivery.overdue(System.nanoTime() + seconds(1))).isEqualTo(StopReason.TIMEOUT);
+  }
+
+  @Test
   void shouldExtendALongLeaseWithinFiveSeconds() {
     var sent = dev.vez.protos.vez.v1.Delivery.newBuilder().setLeaseMs(3_600_000).build();
     Delivery delivery = new Delivery(sent, JsonCodec.DEFAULT, 0);
