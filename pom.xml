@@ -766,7 +766,7 @@
                 <banDuplicatePomDependencyVersions />
                 <requireUpperBoundDeps />
                 <bannedDependencies>
-                  <message>Not a module or library that ${project.artifactId} may use: see "Modules" in docs/architecture.md, and vez.allowed in its pom.</message>
+                  <message>Not a module or library that ${project.artifactId} may use: see "Modules" in docs/internals/architecture.md, and vez.allowed in its pom.</message>
                   <excludes>${vez.banned}</excludes>
                   <includes>*:*:*:*:test, org.jspecify:jspecify, ${vez.allowed}</includes>
                 </bannedDependencies>

@@ -14,7 +14,7 @@ import (
 // Only gRPC's text shows that a request never left this process.
 var notSent = regexp.MustCompile(`Error while dialing|name resolver error`)
 
-// Admin has a method for each call of the service VezAdmin; see docs/managing-jobs.md. A change is never executed twice:
+// Admin has a method for each call of the service VezAdmin; see docs/guides/managing-jobs.md. A change is never executed twice:
 // after a broken connection, the Error has the reason OUTCOME_UNKNOWN.
 type Admin struct {
 	client *Client

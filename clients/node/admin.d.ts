@@ -1270,7 +1270,7 @@ export type ListGroupsResponse = {
 
 /**
  * The settings of a target. An absent field is not set, and a field that does not apply to the target
- * is an error. docs/settings.md lists all ranges and defaults.
+ * is an error. docs/reference/settings.md lists all ranges and defaults.
  */
 export type Settings = {
   /**

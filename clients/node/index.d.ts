@@ -7,7 +7,7 @@ import type * as admin from './admin';
 export type { admin };
 
 /**
- * The calls of `VezAdmin`; see docs/managing-jobs.md. An unknown field is a TypeError. A change is never executed twice:
+ * The calls of `VezAdmin`; see docs/guides/managing-jobs.md. An unknown field is a TypeError. A change is never executed twice:
  * after a broken connection, the VezError has the reason `OUTCOME_UNKNOWN`.
  */
 export interface Admin extends admin.AdminCalls {
@@ -187,7 +187,7 @@ export class Message {
   private readonly brand: unknown; // Keeps other objects with a queue from passing as messages.
 
   /**
-   * Returns the values to insert into the table `vez_outbox`, by column (see docs/outbox.md). The options include the
+   * Returns the values to insert into the table `vez_outbox`, by column (see docs/guides/outbox.md). The options include the
    * current trace. Insert the row at once, because a delay counts from the insert.
    */
   outboxRow(): OutboxRow;
@@ -529,7 +529,7 @@ export interface ClientOptions {
   /**
    * Such as `http://localhost:5555`, or `https://node1:5555,node2:5555` for some or all nodes of a cluster; by
    * default the environment variable `VEZ_ADDR`. For several cells, name them: `a=https://a1,a2;b=https://b1`,
-   * optionally with entries such as `pin:acme=b` and `consume:a`. See docs/scaling.md.
+   * optionally with entries such as `pin:acme=b` and `consume:a`. See docs/operations/scaling.md.
    */
   address?: string;
 

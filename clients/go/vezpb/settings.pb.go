@@ -200,7 +200,7 @@ func (x *Target) GetLimit() string {
 }
 
 // The settings of a target. An absent field is not set, and a field that does not apply to the target
-// is an error. docs/settings.md lists all ranges and defaults.
+// is an error. docs/reference/settings.md lists all ranges and defaults.
 type Settings struct {
 	state         protoimpl.MessageState
 	sizeCache     protoimpl.SizeCache

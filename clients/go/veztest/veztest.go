@@ -118,7 +118,7 @@ func Start(arguments ...string) (*Broker, error) {
 		err = process.Start()
 	}
 	if err != nil {
-		return nil, fmt.Errorf("cannot start a broker: %w. Install Vez as described in its docs/installation.md, "+
+		return nil, fmt.Errorf("cannot start a broker: %w. Install Vez as described in its docs/getting-started/installation.md, "+
 			"or set VEZ to the path of the vez script in its source tree", err)
 	}
 	broker := &Broker{process: process}

@@ -1,4 +1,4 @@
-// Spans, a metric and trace propagation, if @opentelemetry/api is installed. See docs/observability.md.
+// Spans, a metric and trace propagation, if @opentelemetry/api is installed. See docs/guides/observability.md.
 'use strict';
 
 const { describe } = require('./errors.js');

@@ -90,7 +90,7 @@ const run = async (handler, message, state) => {
 const addressesOf = async (child, command) => {
   await once(child, 'spawn').catch((cause) => {
     throw new Error(
-      `Cannot start a broker: ${cause.message}. Install Vez as described in its docs/installation.md, ` +
+      `Cannot start a broker: ${cause.message}. Install Vez as described in its docs/getting-started/installation.md, ` +
         'or set VEZ to the path of the vez script in its source tree',
       { cause },
     );

@@ -91,7 +91,8 @@ test('logs the first failure and the dead letter as errors, with fields', async 
 
 test('the documented middleware reports to Sentry', async (t) => {
   const queue = await createQueue({ maxAttempts: 4, maxRetryDelayMs: 0 });
-  const [, documented] = /```js\n(.*?)```/s.exec(await readFile(`${PACKAGE}/../../docs/observability.md`, 'utf8'));
+  const page = await readFile(`${PACKAGE}/../../docs/guides/observability.md`, 'utf8');
+  const [, documented] = /```js\n(.*?)```/s.exec(page);
   const source = `${documented}
     const events = [];
     const send = async ([, [[{ type }, event]]]) => (type === 'event' && events.push(event), {});

@@ -71,31 +71,31 @@ def test_tenants_of_the_readme_take_turns(start, tmp_path):
 
 
 def test_tutorial(start, tmp_path):
-    output = follow("docs/tutorial.md", start, tmp_path)
+    output = follow("docs/getting-started/tutorial.md", start, tmp_path)
     assert re.findall("acme|zenith", output["python worker.py"])[:4].count("zenith") == 2
     assert "initech" in output["vez queue peek reports.dlq"]
     assert "2 passed" in output["pytest"]
 
 
 def test_page_on_testing(start, tmp_path):
-    assert "3 passed" in follow("docs/testing.md", start, tmp_path)["pytest"]
+    assert "3 passed" in follow("docs/guides/testing.md", start, tmp_path)["pytest"]
 
 
 def test_page_on_middleware(start, tmp_path):
-    (sample,) = re.findall("```python\n(.*?)```", (ROOT / "docs/observability.md").read_text(), re.DOTALL)
+    (sample,) = re.findall("```python\n(.*?)```", (ROOT / "docs/guides/observability.md").read_text(), re.DOTALL)
     (tmp_path / "sample.py").write_text(sample)
     assert start("python sample.py").finish() == "Request r-17\n"
 
 
 def test_page_on_managing_jobs(start, tmp_path):
-    samples = re.findall("```python\n(.*?)```", (ROOT / "docs/managing-jobs.md").read_text(), re.DOTALL)
+    samples = re.findall("```python\n(.*?)```", (ROOT / "docs/guides/managing-jobs.md").read_text(), re.DOTALL)
     (tmp_path / "sample.py").write_text("".join(samples))
     assert start("python sample.py").finish() == "Replayed 0 webhooks\n['nightly']\n"
 
 
 def test_recipes_of_the_page_on_jobs(start, tmp_path):
     programs = {}
-    for recipe in re.findall("```python\n(.*?)```", (ROOT / "docs/jobs.md").read_text(), re.DOTALL):
+    for recipe in re.findall("```python\n(.*?)```", (ROOT / "docs/guides/jobs.md").read_text(), re.DOTALL):
         name = recipe.split()[1]
         (tmp_path / name).write_text(recipe)
         programs[name] = start(f"python {name}")

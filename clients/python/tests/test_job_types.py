@@ -252,7 +252,7 @@ vez.Message("mail", "x", name="send-mail")  # wrong
 
 
 def test_documented_examples_run_and_mypy_rejects_wrong_payloads(python, tmp_path):
-    page = (Path(__file__).parents[3] / "docs/job-types.md").read_text()
+    page = (Path(__file__).parents[3] / "docs/guides/job-types.md").read_text()
     examples = {each.split()[1]: each for each in re.findall("```python\n(.*?)```", page, re.DOTALL)}
     for file, example in examples.items():
         (tmp_path / file).write_text(example)

@@ -29,7 +29,7 @@ _NOT_SENT = re.compile("failed to connect to all addresses|DNS resolution failed
 
 
 class Admin(Generic[_Result]):
-    """Has a method for each call of ``VezAdmin``, such as ``retry_messages``. See docs/managing-jobs.md.
+    """Has a method for each call of ``VezAdmin``, such as ``retry_messages``. See docs/guides/managing-jobs.md.
 
     A method takes the request's fields as keyword arguments, and returns the response from ``vez.admin_pb2``. A change
     is never executed twice: after a broken connection, it raises VezError with the reason ``OUTCOME_UNKNOWN``.
@@ -53,7 +53,7 @@ class Admin(Generic[_Result]):
 
     def __getattr__(self, name: str) -> Callable[..., _Result]:
         if name not in _METHODS:
-            raise AttributeError(f"VezAdmin has no call {name!r}; see docs/api.md")
+            raise AttributeError(f"VezAdmin has no call {name!r}; see docs/reference/api.md")
 
         def call(**fields: Any) -> _Result:
             method = _METHODS[name]

@@ -172,7 +172,7 @@ class Message:
         return self._queue
 
     def outbox_row(self) -> dict[str, Any]:
-        """Returns the values to insert into the table ``vez_outbox``, by column. See docs/outbox.md.
+        """Returns the values to insert into the table ``vez_outbox``, by column. See docs/guides/outbox.md.
 
         They are the strings ``queue``, ``tenant`` and ``type``, and the bytes ``payload`` and ``options``. The options
         include the current trace. Insert the row at once, because a delay counts from the insert.

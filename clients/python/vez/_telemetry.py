@@ -1,4 +1,4 @@
-"""Reports to OpenTelemetry and Sentry, if the application uses them. See docs/observability.md."""
+"""Reports to OpenTelemetry and Sentry, if the application uses them. See docs/guides/observability.md."""
 
 from __future__ import annotations
 

@@ -140,8 +140,8 @@ def broker(*arguments: str) -> Iterator[Broker]:
         process = subprocess.Popen([command, "server", "--temporary", *arguments], stdout=subprocess.PIPE, text=True)
     except OSError as error:
         raise RuntimeError(
-            f"Cannot start a broker: {error}. Install Vez as described in its docs/installation.md, or set"
-            " VEZ to the path of the vez script in its source tree."
+            f"Cannot start a broker: {error}. Install Vez as described in its docs/getting-started/installation.md,"
+            " or set VEZ to the path of the vez script in its source tree."
         ) from None
     with process:
         timer = threading.Timer(_START_SECONDS, process.kill)

@@ -1,4 +1,4 @@
-"""A task backend for Django 6, and the management command ``vez_worker``. See docs/django.md."""
+"""A task backend for Django 6, and the management command ``vez_worker``. See docs/guides/django.md."""
 
 from ._backend import Backend
 from ._results import TaskResult

@@ -66,7 +66,7 @@ _lock = threading.Lock()
 class Backend(BaseTaskBackend):
     """Runs Django's tasks through Vez. It connects lazily, so a server may fork after loading Django.
 
-    docs/django.md describes its ``OPTIONS``. Raises ImproperlyConfigured for an invalid one.
+    docs/guides/django.md describes its ``OPTIONS``. Raises ImproperlyConfigured for an invalid one.
     """
 
     task_class = Task

@@ -1,1 +1,1 @@
-"""A Django app whose migration creates the table ``vez_outbox``. See docs/django.md."""
+"""A Django app whose migration creates the table ``vez_outbox``. See docs/guides/django.md."""

@@ -27,7 +27,7 @@ cluster:
   formed: false
 
 groups:
-  # Maximum number of Raft groups besides "default", up to 32: docs/groups.md
+  # Maximum number of Raft groups besides "default", up to 32: docs/operations/groups.md
   # More than 8 need more memory, and memory.store_bytes in "config".
   max: 0
 
@@ -38,7 +38,7 @@ tls:
   # Whether clients need a certificate that ca.crt of the same secret has signed.
   requireClientCertificates: false
 
-# More configuration, in TOML. All keys: docs/configuration.md
+# More configuration, in TOML. All keys: docs/reference/configuration.md
 # The chart writes the sections server, http, tls, cluster and groups itself: set their keys by extraEnv,
 # for example VEZ_CLUSTER_ELECTION_TIMEOUT_MS.
 config: ""
@@ -65,7 +65,7 @@ persistence:
   storageClass: ""
   size: 20Gi
 
-# Creates backups on a schedule: docs/backup.md
+# Creates backups on a schedule: docs/operations/backup.md
 backup:
   # s3://BUCKET/PREFIX, or a folder below /backups if claim is set. Without it, there are no backups.
   to: ""
@@ -93,7 +93,7 @@ backup:
     limits:
       memory: 512Mi
 
-# Restores a backup into a new release. While "from" is set, no broker runs. The steps: docs/backup.md
+# Restores a backup into a new release. While "from" is set, no broker runs. The steps: docs/operations/backup.md
 restore:
   # s3://BUCKET/PREFIX, or a folder below /backups if claim is set.
   from: ""
@@ -106,7 +106,7 @@ restore:
   # A PersistentVolumeClaim that is mounted at /backups. User 65532 must own the backups in it.
   claim: ""
 
-# Publishes the rows of an outbox in PostgreSQL: docs/outbox.md
+# Publishes the rows of an outbox in PostgreSQL: docs/guides/outbox.md
 relay:
   # Name of a Secret that you have created. Without it, no relay runs. Its keys:
   #   postgres-url  postgres://USER:PASSWORD@HOST:PORT/DATABASE

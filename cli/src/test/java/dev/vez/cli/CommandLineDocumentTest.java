@@ -17,12 +17,12 @@ import org.junit.jupiter.params.provider.MethodSource;
 import picocli.CommandLine;
 
 /**
- * Checks that docs/cli.md lists every command, that all pages use commands and options that exist,
+ * Checks that docs/reference/cli.md lists every command, that all pages use commands and options that exist,
  * and that the help of every command has an example.
  */
 final class CommandLineDocumentTest {
 
-  private static final Path DOCUMENT = Path.of("..", "docs", "cli.md");
+  private static final Path DOCUMENT = Path.of("..", "docs", "reference", "cli.md");
 
   /** Matches the command name at the beginning of a table row, without its parameters. */
   private static final Pattern ROW = Pattern.compile("\\| `(vez(?: [a-z][a-z-]*)+)[ `].*");
@@ -78,10 +78,11 @@ final class CommandLineDocumentTest {
   }
 
   private static Stream<Path> pages() throws IOException {
-    try (Stream<Path> files = Files.list(DOCUMENT.getParent())) {
+    try (Stream<Path> files = Files.walk(Path.of("..", "docs"))) {
       return Stream.concat(
           Stream.of(Path.of("..", "README.md")),
           files.filter(file -> file.toString().endsWith(".md")))
+          .filter(file -> !file.getParent().endsWith("adr"))
           .sorted()
           .toList()
           .stream();

@@ -97,10 +97,10 @@ class ArchiveIT {
     assertThat(home().resolve("monitoring/dashboard.json")).exists();
   }
 
-  /** Error messages and alerts name pages such as docs/recovery.md. */
+  /** Error messages and alerts name pages such as docs/operations/recovery.md. */
   @Test
   void shouldContainDocumentationWithoutBrokenLinks() throws IOException {
-    assertThat(home().resolve("docs/recovery.md")).exists();
+    assertThat(home().resolve("docs/operations/recovery.md")).exists();
     List<Path> pages;
     try (Stream<Path> files = Files.walk(home())) {
       pages =

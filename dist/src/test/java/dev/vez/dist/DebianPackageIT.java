@@ -65,7 +65,7 @@ class DebianPackageIT {
         "--config=/etc/vez/vez.toml");
 
     assertThat(ROOT.resolve("usr/share/vez/monitoring/alerts.yaml")).exists();
-    assertThat(ROOT.resolve("usr/share/doc/vez/docs/recovery.md")).exists();
+    assertThat(ROOT.resolve("usr/share/doc/vez/docs/operations/recovery.md")).exists();
     assertThat(ROOT.resolve("usr/lib/vez/docs")).doesNotExist();
 
     HOST.asRoot("dpkg", "--purge", "vez");

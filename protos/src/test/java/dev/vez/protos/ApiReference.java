@@ -35,8 +35,8 @@ final class ApiReference {
         """
         # API reference
 
-        The calls and non-empty messages of the gRPC API `vez.v1`, followed by the calls of `fila.v1`. For the messages of `fila.v1`, see its [protocol files](../protos/src/main/protobuf/fila/v1).
-        `mvn -pl protos test -Dvez.docs=write` generates this page from the comments of the [protocol](../protos/src/main/protobuf).
+        The calls and non-empty messages of the gRPC API `vez.v1`, followed by the calls of `fila.v1`. For the messages of `fila.v1`, see its [protocol files](../../protos/src/main/protobuf/fila/v1).
+        `mvn -pl protos test -Dvez.docs=write` generates this page from the comments of the [protocol](../../protos/src/main/protobuf).
         One port serves all services, together with gRPC health checking and server reflection.
 
         Each error contains a reason that programs can read. [vez.v1.ErrorReason](#vezv1errorreason) lists the reasons and says when to retry.

@@ -9,10 +9,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 
-/** Checks that docs/api.md matches the comments of the protocol. */
+/** Checks that docs/reference/api.md matches the comments of the protocol. */
 class ApiReferenceTest {
 
-  private static final Path DOCUMENT = Path.of("..", "docs", "api.md");
+  private static final Path DOCUMENT = Path.of("..", "docs", "reference", "api.md");
 
   @Test
   void shouldSayWhatTheProtocolSays() throws IOException {
@@ -22,7 +22,7 @@ class ApiReferenceTest {
     }
 
     assertThat(Files.readString(DOCUMENT))
-        .as("docs/api.md, which `mvn -pl protos test -Dvez.docs=write` regenerates")
+        .as("docs/reference/api.md, which `mvn -pl protos test -Dvez.docs=write` regenerates")
         .isEqualTo(made);
   }
 

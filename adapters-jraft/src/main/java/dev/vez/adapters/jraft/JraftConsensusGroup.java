@@ -126,7 +126,7 @@ final class JraftConsensusGroup implements ConsensusGroup {
           new StoreException(
               "JRaft could not open the log of group "
                   + node.getGroupId()
-                  + "; see the preceding log messages for the cause. If the Raft log is damaged, see docs/recovery.md"));
+                  + "; see the preceding log messages for the cause. If the Raft log is damaged, see docs/operations/recovery.md"));
     } catch (RuntimeException | Error e) {
       created.noteFailure(e);
     } finally {

@@ -28,7 +28,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** Runs every script in the documentation of patterns with every row of the table below it. */
 class PatternsDocumentTest {
 
-  private static final Path PAGE = Path.of("../docs/lua-patterns.md");
+  private static final Path PAGE = Path.of("../docs/guides/lua-patterns.md");
 
   /**
    * A row of a table.

@@ -30,7 +30,7 @@ class RatisInternalsTest {
     assertThat(ofRatis.getPackage().getImplementationVersion())
         .as(
             "Version of the Ratis module with %s. The adapter uses internals of Ratis that were"
-                + " checked for %s only. Follow the steps in docs/consensus.md, \"Upgrade Apache"
+                + " checked for %s only. Follow the steps in docs/internals/consensus.md, \"Upgrade Apache"
                 + " Ratis\", then change the version in this test.",
             ofRatis.getSimpleName(), CHECKED_VERSION)
         .isEqualTo(CHECKED_VERSION);
@@ -47,7 +47,7 @@ class RatisInternalsTest {
       })
   void shouldFindAllPrivateMembers(Class<?> user) {
     assertThatCode(() -> Class.forName(user.getName()))
-        .as("Private members of Ratis that %s uses; see docs/consensus.md", user)
+        .as("Private members of Ratis that %s uses; see docs/internals/consensus.md", user)
         .doesNotThrowAnyException();
   }
 }

@@ -19,7 +19,7 @@ public final class ClusterKeys {
           "cluster.enabled",
           flag(),
           false,
-          "Whether this node is part of a cluster. A standalone node keeps its data when it becomes the first node of a cluster ([clustering.md](clustering.md)).");
+          "Whether this node is part of a cluster. A standalone node keeps its data when it becomes the first node of a cluster ([clustering.md](../operations/clustering.md)).");
 
   public static final ConfigKey<Long> NODE_ID =
       new ConfigKey<>(

@@ -18,7 +18,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.slf4j.event.Level;
 
-/** All configuration keys. {@code docs/configuration.md} contains the same table. */
+/** All configuration keys. {@code docs/reference/configuration.md} contains the same table. */
 public final class ConfigKeys {
 
   private static final long KIB = 1_024;
@@ -200,7 +200,7 @@ public final class ConfigKeys {
           "log.format",
           choice(LogFormat.class),
           LogFormat.TEXT,
-          "Format of log messages: a line of text, or a JSON object per line ([operations.md](operations.md#logs)).");
+          "Format of log messages: a line of text, or a JSON object per line ([operations.md](../operations/operations.md#logs)).");
 
   /** In the order of the documentation. */
   public static final List<ConfigKey<?>> ALL =

@@ -15,7 +15,7 @@ public final class HttpKeys {
           "http.listen_addr",
           maybe(address()),
           Optional.of(new HostAndPort("127.0.0.1", 5580)),
-          "Listen address of the [HTTP server](http.md): [web console](console.md), JSON"
+          "Listen address of the [HTTP server](http.md): [web console](../operations/console.md), JSON"
               + " API, `/metrics` and `/health`. If `[tls]` is configured, the server uses HTTPS"
               + " with the same certificate.");
 
@@ -33,7 +33,7 @@ public final class HttpKeys {
           "console.actions",
           flag(),
           false,
-          "Whether the [web console](console.md) offers actions that make changes. The"
+          "Whether the [web console](../operations/console.md) offers actions that make changes. The"
               + " user's API key still determines what is permitted.");
 
   private HttpKeys() {}

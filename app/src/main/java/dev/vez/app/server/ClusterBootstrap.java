@@ -96,7 +96,7 @@ final class ClusterBootstrap {
           "the data folder "
               + folder.path()
               + " belongs to a cluster node, but its \"identity\" file is missing; put the"
-              + " file back, or replace the node (see docs/recovery.md)");
+              + " file back, or replace the node (see docs/operations/recovery.md)");
     }
   }
 

@@ -100,7 +100,7 @@ final class DataFolder implements AutoCloseable {
               + path
               + " contains another program's database (Fila's, for example), which Vez cannot"
               + " read; choose a new folder with --data-dir or VEZ_DATA_DIR (see"
-              + " docs/migrating-from-fila.md)");
+              + " docs/guides/migrating-from-fila.md)");
     }
     try {
       FilePermissions.createPrivateFolder(path);
@@ -210,7 +210,7 @@ final class DataFolder implements AutoCloseable {
           the data in %s was written by %s; this is %s, which cannot read its format
           Nothing was changed. Either continue with the version that wrote it, or start this version
           with a new data folder (--data-dir) after workers have drained the queues.
-          The steps are in docs/recovery.md."""
+          The steps are in docs/operations/recovery.md."""
               .formatted(
                   path,
                   written.getProperty(

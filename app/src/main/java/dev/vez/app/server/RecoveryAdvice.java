@@ -48,7 +48,7 @@ final class RecoveryAdvice {
               * Salvage the readable data into a new data folder, and start with that folder:
                 vez store salvage --data-dir %s --to NEW_FOLDER
               * Start with a new, empty data folder. All queues and messages are lost.
-            The steps are in docs/recovery.md."""
+            The steps are in docs/operations/recovery.md."""
                 .formatted(folder)
         : problem
             + """
@@ -57,7 +57,7 @@ final class RecoveryAdvice {
                 voters, run "vez cluster remove %d" there. Then start this node with an empty data
                 folder and cluster.peers.
             Otherwise keep this data folder: it may contain the only copy. Do not restore a backup of
-            it, which lacks votes and acknowledged entries. The steps are in docs/recovery.md."""
+            it, which lacks votes and acknowledged entries. The steps are in docs/operations/recovery.md."""
                 .formatted(nodeId);
   }
 }

@@ -269,7 +269,7 @@ public final class VezServer implements AutoCloseable {
     } else if (!config.usesTls()) {
       log.warn(
           "API keys are sent in clear text: configure [tls] unless the network is encrypted (see"
-              + " docs/security.md)");
+              + " docs/operations/security.md)");
     }
   }
 

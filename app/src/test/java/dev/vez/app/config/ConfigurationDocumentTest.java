@@ -8,10 +8,10 @@ import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Checks that the table in docs/configuration.md matches the declared keys. */
+/** Checks that the table in docs/reference/configuration.md matches the declared keys. */
 final class ConfigurationDocumentTest {
 
-  private static final Path DOCUMENT = Path.of("..", "docs", "configuration.md");
+  private static final Path DOCUMENT = Path.of("..", "docs", "reference", "configuration.md");
 
   @Test
   void shouldListEveryKeyAsTheCodeDeclaresIt() throws IOException {

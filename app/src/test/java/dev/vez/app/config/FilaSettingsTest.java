@@ -78,7 +78,7 @@ final class FilaSettingsTest {
     assertThat(problems(Map.of()))
         .containsExactly(
             file + ":2: unknown key `scheduler.quantum`",
-            file + ": docs/migrating-from-fila.md lists how Vez's keys differ from Fila's");
+            file + ": docs/guides/migrating-from-fila.md lists how Vez's keys differ from Fila's");
   }
 
   private ConfigResult load(Map<String, String> environment) {

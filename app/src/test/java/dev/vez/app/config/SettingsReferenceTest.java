@@ -13,10 +13,10 @@ import java.util.Objects;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
-/** Generates the tables of docs/settings.md from {@link Setting}, with {@code -Dvez.docs=write}. */
+/** Generates the tables of docs/reference/settings.md from {@link Setting}, with {@code -Dvez.docs=write}. */
 class SettingsReferenceTest {
 
-  private static final Path PAGE = Path.of("..", "docs", "settings.md");
+  private static final Path PAGE = Path.of("..", "docs", "reference", "settings.md");
 
   @Test
   void shouldDescribeAllSettings() throws IOException {
@@ -27,7 +27,7 @@ class SettingsReferenceTest {
 
     assertThat(PAGE)
         .as(
-            "docs/settings.md, which `mvn -pl app -am test -Dtest=SettingsReferenceTest -Dvez.docs=write` regenerates")
+            "docs/reference/settings.md, which `mvn -pl app -am test -Dtest=SettingsReferenceTest -Dvez.docs=write` regenerates")
         .hasContent(page);
   }
 

@@ -45,13 +45,13 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Checks that docs/metrics.md describes exactly the metrics that Prometheus gets, and that the
+ * Checks that docs/reference/metrics.md describes exactly the metrics that Prometheus gets, and that the
  * dashboard and the alerts use them.
  */
 @Timeout(60)
 final class MetricsDocumentIT {
 
-  private static final Path DOCUMENT = Path.of("..", "docs", "metrics.md");
+  private static final Path DOCUMENT = Path.of("..", "docs", "reference", "metrics.md");
 
   private static final Path MONITORING = Path.of("..", "dist", "src", "main", "monitoring");
   private static final Path TESTS =
@@ -149,7 +149,7 @@ final class MetricsDocumentIT {
             .collect(Collectors.toCollection(TreeSet::new));
     // RelayIT checks that the relay exports the metrics of this table.
     Pattern.compile("\\| `(vez_outbox_\\w+)` \\|")
-        .matcher(Files.readString(DOCUMENT.resolveSibling("outbox.md")))
+        .matcher(Files.readString(Path.of("..", "docs", "guides", "outbox.md")))
         .results()
         .forEach(row -> exported.add(row.group(1)));
 
@@ -174,7 +174,7 @@ final class MetricsDocumentIT {
   @Test
   void shouldExplainEveryAlert() throws IOException {
     String alerts = Files.readString(MONITORING.resolve("alerts.yaml"));
-    String operations = Files.readString(Path.of("..", "docs", "operations.md"));
+    String operations = Files.readString(Path.of("..", "docs", "operations", "operations.md"));
     List<String> names = ALERT.matcher(alerts).results().map(alert -> alert.group(1)).toList();
 
     assertThat(names)
@@ -184,7 +184,7 @@ final class MetricsDocumentIT {
               assertThat(operations).contains("\n### " + name + "\n");
               assertThat(alerts)
                   .contains(
-                      "runbook_url: docs/operations.md#" + name.toLowerCase(Locale.ROOT) + "\n");
+                      "runbook_url: docs/operations/operations.md#" + name.toLowerCase(Locale.ROOT) + "\n");
               assertThat(Files.readString(TESTS))
                   .contains("- name: " + name + "\n", "- name: " + name + " stays silent");
             });

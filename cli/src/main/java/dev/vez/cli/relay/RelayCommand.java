@@ -31,7 +31,7 @@ import picocli.CommandLine.Option;
     description = "Publishes the rows of a PostgreSQL outbox until Ctrl-C or SIGTERM.",
     footer = {
       "",
-      "Several relays may run at once. See docs/outbox.md.",
+      "Several relays may run at once. See docs/guides/outbox.md.",
       "",
       "Examples:",
       "  vez relay --print-schema | psql shop",

@@ -53,7 +53,7 @@ final class StoreSalvageCommand extends StoreSubcommand {
           the data folder belongs to a cluster node, and may be missing accepted messages
             * If a majority of the nodes still has its data, replace this node. Nothing is lost.
             * Otherwise, add --cluster-is-lost to make a standalone broker from this node's store.
-          The steps are in docs/recovery.md.""");
+          The steps are in docs/operations/recovery.md.""");
     }
     AtomicBoolean hasLosses = new AtomicBoolean();
     RestoredFolder.Contents contents =

@@ -319,7 +319,7 @@ public final class VezClient implements Publisher, AutoCloseable {
   /**
    * Returns the client's connection, for calls that this class lacks, such as {@code fila.v1}. The
    * only type is {@code io.grpc.Channel}; use it with the stubs of {@code dev.vez.protos}
-   * (docs/api.md).
+   * (docs/reference/api.md).
    *
    * @throws IllegalArgumentException for any other type
    * @throws IllegalStateException if the client has several cells; see {@link #forCell}
@@ -733,7 +733,7 @@ public final class VezClient implements Publisher, AutoCloseable {
   // Managing jobs
 
   /**
-   * Returns the calls that list, retry, redrive and stop jobs (docs/managing-jobs.md), with this
+   * Returns the calls that list, retry, redrive and stop jobs (docs/guides/managing-jobs.md), with this
    * client's API key, timeout and failover. They throw {@link VezException}. A change is never
    * executed twice: after a broken connection, the reason is {@code OUTCOME_UNKNOWN}.
    *

@@ -218,7 +218,7 @@ public final class CheckpointService implements Checkpoints {
               new Rejection.NodeFailed(
                   "its store is damaged, so a backup could not be restored. "
                       + e.getMessage()
-                      + ": see docs/recovery.md")));
+                      + ": see docs/operations/recovery.md")));
     } catch (IOException | UncheckedIOException | StoreException e) {
       answer.complete(Result.rejected(failed(e)));
     }

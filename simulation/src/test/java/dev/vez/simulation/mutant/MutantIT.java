@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
  * first. If it no longer detects its mutant, the test searches for another one.
  *
  * <p>For {@link #shouldFindOutEveryMutant}, {@code -Dvez.simulation.renew=true} saves the seeds
- * that worked, and renews the table in {@code docs/simulation.md}. {@code
+ * that worked, and renews the table in {@code docs/internals/simulation.md}. {@code
  * -Dvez.simulation.mutants=REGEX} selects mutants by name.
  */
 @Tag("simulation")
@@ -40,7 +40,7 @@ class MutantIT {
   private static final boolean RENEWS = Boolean.getBoolean("vez.simulation.renew");
   private static final Path SEEDS =
       Path.of("src/test/resources/dev/vez/simulation/mutant/seeds.txt");
-  private static final Path DOCUMENT = Path.of("..", "docs", "simulation.md");
+  private static final Path DOCUMENT = Path.of("..", "docs", "internals", "simulation.md");
   private static final String BEGIN = "<!-- mutants: written by MutantIT -->";
   private static final String END = "<!-- end of mutants -->";
 

@@ -50,17 +50,18 @@ final class DocumentationTest {
         files.map(file -> file.getFileName().toString().replace(".java", "")).forEach(tests::add);
       }
     }
-    assertThat(TEST_NAME.matcher(Files.readString(ROOT.resolve("docs/how-we-know.md"))).results())
+    assertThat(TEST_NAME.matcher(Files.readString(ROOT.resolve("docs/internals/how-we-know.md"))).results())
         .extracting(MatchResult::group)
         .isNotEmpty()
         .isSubsetOf(tests);
   }
 
   private static List<String> pages() throws IOException {
-    try (Stream<Path> docs = Files.list(ROOT.resolve("docs"));
+    try (Stream<Path> docs = Files.walk(ROOT.resolve("docs"));
         Stream<Path> clients = Files.walk(ROOT.resolve("clients"), 2)) {
       return Stream.concat(
-              docs.filter(file -> file.toString().endsWith(".md")),
+              docs.filter(file -> file.toString().endsWith(".md"))
+                  .filter(file -> !file.getParent().endsWith("adr")),
               clients.filter(file -> file.endsWith("README.md")))
           .map(file -> ROOT.relativize(file).toString())
           .sorted()

@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -50,14 +51,14 @@ final class DocumentedSessionsIT {
       Map.of(
           "README.md",
           Map.of("./vez demo", "DemoIT runs it", "./vez server", STARTED),
-          "docs/cli.md",
+          "docs/reference/cli.md",
           Map.of(
               "vez context add staging --addr https://staging.example.com:5555 --ca ca.pem"
                   + " --api-key-file staging.key",
               "needs other brokers, see ContextCommandsTest",
               "vez consume orders --timeout 5s || [ $? -eq 3 ]",
               "needs a shell, and waits"),
-          "docs/security.md",
+          "docs/operations/security.md",
           Map.of(
               "export VEZ_API_KEY=$(vez auth token)",
               CERTIFICATES,
@@ -70,9 +71,9 @@ final class DocumentedSessionsIT {
               "vez --addr https://broker.example:5555 --tls-ca-cert certs/ca.pem"
                   + " --tls-cert certs/billing.pem --tls-key certs/billing.key queue list",
               OTHER_HOST),
-          "docs/operations.md",
+          "docs/operations/operations.md",
           Map.of("vez export > vez.toml", "needs a shell, see DefinitionsIT"),
-          "docs/backup.md",
+          "docs/operations/backup.md",
           Map.of(
               "vez backup create /backups/vez",
               BACKUP,
@@ -80,21 +81,21 @@ final class DocumentedSessionsIT {
               BACKUP,
               "vez backup restore /backups/vez --data-dir /var/lib/vez/data",
               BACKUP),
-          "docs/groups.md",
+          "docs/operations/groups.md",
           Map.of("vez group move billing --nodes 4,5,6", "needs six nodes, see RaftGroupsIT"),
-          "docs/outbox.md",
+          "docs/guides/outbox.md",
           Map.of(
               "vez relay --print-schema | psql shop",
               POSTGRES,
               "vez relay --postgres postgres://relay@localhost/shop --http 127.0.0.1:5581",
               POSTGRES),
-          "docs/recovery.md",
+          "docs/operations/recovery.md",
           Map.of(
               "vez store salvage --data-dir data --to data.billing --group 3",
               "needs a stopped broker, see GroupOperationsIT"),
-          "docs/scaling.md",
+          "docs/operations/scaling.md",
           Map.of("vez pins 'a=a1:5555;b=b1:5555;c=c1:5555'", "needs cells, see CellCommandsIT"),
-          "docs/simulation.md",
+          "docs/internals/simulation.md",
           Map.of("./vez simulate --seeds 1000", "takes minutes, see SimulateCommandTest"));
 
   /** A fenced block with its language and content, or an indented one. */
@@ -128,10 +129,16 @@ final class DocumentedSessionsIT {
   void shouldRunTheReadmeAndThenTheGuides() throws IOException {
     run("README.md");
     vez("queue", "create", "jobs");
-    try (Stream<Path> files = Files.list(ROOT.resolve("docs"))) {
-      for (Path page : files.filter(file -> file.toString().endsWith(".md")).sorted().toList()) {
+    try (Stream<Path> files = Files.walk(ROOT.resolve("docs"))) {
+      List<Path> pages =
+          files
+              .filter(file -> file.toString().endsWith(".md"))
+              .filter(file -> !file.getParent().endsWith("adr"))
+              .sorted(Comparator.comparing(Path::getFileName))
+              .toList();
+      for (Path page : pages) {
         if (!page.endsWith("tutorial.md") && !page.endsWith("groups.md")) {
-          run("docs/" + page.getFileName());
+          run(ROOT.relativize(page).toString());
         }
       }
     }
@@ -142,7 +149,7 @@ final class DocumentedSessionsIT {
     server.close();
     server = VezServer.start(TestConfig.with(folder.resolve("data"), "groups.max=8"));
 
-    run("docs/groups.md");
+    run("docs/operations/groups.md");
   }
 
   private void run(String page) throws IOException {

@@ -123,7 +123,7 @@ final class MissingDataIT {
           .isInstanceOf(StartFailure.class)
           .hasMessageContaining("missing")
           .hasMessageContaining(advice)
-          .hasMessageContaining("docs/recovery.md");
+          .hasMessageContaining("docs/operations/recovery.md");
     }
     DataFolders.delete(copy);
   }

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Runs the {@code curl} commands of docs/http.md in their order, with a real broker. Compares the
+ * Runs the {@code curl} commands of docs/reference/http.md in their order, with a real broker. Compares the
  * output of those after {@code $}. Names in capitals stand for values of earlier responses.
  */
 @Timeout(120)
@@ -53,7 +53,7 @@ final class DocumentedRequestsIT {
 
   @Test
   void shouldRunEveryDocumentedRequest() throws IOException, InterruptedException {
-    String page = Files.readString(Path.of("..", "docs", "http.md"));
+    String page = Files.readString(Path.of("..", "docs", "reference", "http.md"));
     Map<String, String> values = new HashMap<>();
     SoftAssertions problems = new SoftAssertions();
     try (VezServer server =
@@ -87,7 +87,7 @@ final class DocumentedRequestsIT {
 
   @Test
   void shouldDocumentEveryMethod() throws IOException {
-    String page = Files.readString(Path.of("..", "docs", "http.md"));
+    String page = Files.readString(Path.of("..", "docs", "reference", "http.md"));
     List<String> methods =
         Stream.of(
                 VezServiceGrpc.getServiceDescriptor(),

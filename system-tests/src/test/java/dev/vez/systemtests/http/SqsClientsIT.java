@@ -234,7 +234,7 @@ final class SqsClientsIT {
 
     assertThat(
             Pattern.compile("(?s)```(?:js|python|java|properties|hcl)\n(.*?)```")
-                .matcher(Files.readString(Path.of("..", "docs", "sqs.md")))
+                .matcher(Files.readString(Path.of("..", "docs", "guides", "sqs.md")))
                 .results())
         .hasSizeGreaterThanOrEqualTo(5)
         .allSatisfy(recipe -> assertThat(tested).contains(unindented(recipe.group(1))));

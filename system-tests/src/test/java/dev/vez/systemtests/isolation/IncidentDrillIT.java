@@ -39,14 +39,14 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * A tenant floods a queue whose script is wrong, and the disk fills up. An operator follows the
- * runbook in docs/operations.md, and other tenants notice nothing.
+ * runbook in docs/operations/operations.md, and other tenants notice nothing.
  */
 @Timeout(300)
 @Tag("long")
 @Tag("rotation-0")
 final class IncidentDrillIT {
 
-  private static final Path OPERATIONS = Path.of("..", "docs", "operations.md");
+  private static final Path OPERATIONS = Path.of("..", "docs", "operations", "operations.md");
   private static final Pattern RUNBOOK =
       Pattern.compile("(?s)\n## A tenant floods a queue\n(.*?)\n## ");
 

@@ -40,7 +40,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tests the rules of docs/outbox.md. The tests share a database, a broker and a relay. */
+/** Tests the rules of docs/guides/outbox.md. The tests share a database, a broker and a relay. */
 @Tag("long")
 @Timeout(180)
 @SuppressWarnings("NullAway.Init") // before all tests
@@ -189,7 +189,7 @@ final class RelayIT {
     assertThat(metrics.get("vez_outbox_published_total")).isPositive();
     assertThat(
             Pattern.compile("\\| `(vez_outbox_\\w+)` \\|")
-                .matcher(Files.readString(Path.of("../docs/outbox.md")))
+                .matcher(Files.readString(Path.of("../docs/guides/outbox.md")))
                 .results()
                 .map(row -> row.group(1)))
         .containsExactlyInAnyOrderElementsOf(metrics.keySet());

@@ -1,4 +1,4 @@
-// Calls the broker's JSON API (docs/http.md).
+// Calls the broker's JSON API (docs/reference/http.md).
 
 /** A call that failed. `code` is the response's error code, or `unreachable` if there was no response. */
 export class Failure extends Error {

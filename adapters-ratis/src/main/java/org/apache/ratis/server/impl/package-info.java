@@ -1,3 +1,3 @@
-/** Access to package-private parts of the Ratis server; see {@code docs/consensus.md}. */
+/** Access to package-private parts of the Ratis server; see {@code docs/internals/consensus.md}. */
 @org.jspecify.annotations.NullMarked
 package org.apache.ratis.server.impl;

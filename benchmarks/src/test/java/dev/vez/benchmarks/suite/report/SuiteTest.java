@@ -147,7 +147,7 @@ class SuiteTest {
 
   @Test
   void shouldHaveEveryOptionThatTheDocumentationNames() throws IOException {
-    String page = Files.readString(Path.of("..", "docs", "benchmarks.md"));
+    String page = Files.readString(Path.of("..", "docs", "internals", "benchmarks.md"));
     StringWriter help = new StringWriter();
     Suite.run(new PrintWriter(help), new PrintWriter(help), "--help");
 
