@@ -1,4 +1,4 @@
-"""Follows the pages of Vez that have Python code, as a reader does."""
+"""Follows the README, the tutorial and the guide to testing. GuideExamplesIT runs the other guides."""
 
 import os
 import re
@@ -47,7 +47,7 @@ def follow(page, start, folder):
             for line in content.splitlines():
                 worker.await_output(line)
         else:
-            assert language == "sh" or commands, content
+            assert language in ("sh", "js", "go", "java") or commands, content
         for line in map(str.strip, commands.splitlines()):
             if line == "python worker.py":
                 if worker:
@@ -79,31 +79,3 @@ def test_tutorial(start, tmp_path):
 
 def test_page_on_testing(start, tmp_path):
     assert "3 passed" in follow("docs/guides/testing.md", start, tmp_path)["pytest"]
-
-
-def test_page_on_middleware(start, tmp_path):
-    (sample,) = re.findall("```python\n(.*?)```", (ROOT / "docs/guides/observability.md").read_text(), re.DOTALL)
-    (tmp_path / "sample.py").write_text(sample)
-    assert start("python sample.py").finish() == "Request r-17\n"
-
-
-def test_page_on_managing_jobs(start, tmp_path):
-    samples = re.findall("```python\n(.*?)```", (ROOT / "docs/guides/managing-jobs.md").read_text(), re.DOTALL)
-    (tmp_path / "sample.py").write_text("".join(samples))
-    assert start("python sample.py").finish() == "Replayed 0 webhooks\n['nightly']\n"
-
-
-def test_recipes_of_the_page_on_jobs(start, tmp_path):
-    programs = {}
-    for recipe in re.findall("```python\n(.*?)```", (ROOT / "docs/guides/jobs.md").read_text(), re.DOTALL):
-        name = recipe.split()[1]
-        (tmp_path / name).write_text(recipe)
-        programs[name] = start(f"python {name}")
-    output = {name: program.finish() for name, program in programs.items()}
-    assert re.search(r"^\d+ of 300 rows$", output["imports.py"], re.MULTILINE)
-    assert output["imports.py"].count("Dear acme, 200 rows were imported, and 100 have failed.") == 1
-    # On one night of the year, daylight saving time skips 2:00.
-    expected = "acme: next report at 0[23]:00 in Europe/Berlin\nzenith: next report at 0[23]:00 in America/New_York\n"
-    assert re.fullmatch(expected + "CANCELLED\n", output["nightly.py"])
-    assert output["summary.py"] == "(200, {'words': 3})\n"
-    assert output["chain.py"] == "mails acme {'receipt': 7}\n"

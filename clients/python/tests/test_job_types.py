@@ -251,16 +251,13 @@ vez.Message("mail", "x", name="send-mail")  # wrong
 """
 
 
-def test_documented_examples_run_and_mypy_rejects_wrong_payloads(python, tmp_path):
-    page = (Path(__file__).parents[3] / "docs/guides/job-types.md").read_text()
-    examples = {each.split()[1]: each for each in re.findall("```python\n(.*?)```", page, re.DOTALL)}
+def test_mypy_accepts_the_documented_examples_and_rejects_wrong_payloads(python, tmp_path):
+    guides = Path(__file__).parents[3] / "docs/guides"
+    pages = "".join((guides / f"{name}.md").read_text() for name in ("job-types", "cancellation", "unique-jobs"))
+    examples = {each.split()[1]: each for each in re.findall("```python\n(.*?)```", pages, re.DOTALL)}
+    assert len(examples) == 3
     for file, example in examples.items():
         (tmp_path / file).write_text(example)
-    assert [python("", each).finish() for each in examples] == [
-        "Welcome, ann\nann has paid 19.90\nSUCCEEDED\n",
-        "SCHEDULED CANCELLED\n",
-        "created skipped\n",
-    ]
     output = python(MISTAKES, "-m", "mypy", "--strict", "app.py", *examples, prelude=False).finish(1)
     wrong = [f"app.py:{number}" for number, line in enumerate(MISTAKES.splitlines(), 1) if line.endswith("# wrong")]
     assert re.findall(r"(\S+): error", output) == wrong, output

@@ -84,11 +84,7 @@ final class DocumentedSessionsIT {
           "docs/operations/groups.md",
           Map.of("vez group move billing --nodes 4,5,6", "needs six nodes, see RaftGroupsIT"),
           "docs/guides/outbox.md",
-          Map.of(
-              "vez relay --print-schema | psql shop",
-              POSTGRES,
-              "vez relay --postgres postgres://relay@localhost/shop --http 127.0.0.1:5581",
-              POSTGRES),
+          Map.of("vez relay --print-schema | psql shop", POSTGRES),
           "docs/operations/recovery.md",
           Map.of(
               "vez store salvage --data-dir data --to data.billing --group 3",

@@ -23,7 +23,7 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /** A PostgreSQL server on a free loopback port, which requires a password. Not thread-safe. */
-final class Postgres implements AutoCloseable {
+public final class Postgres implements AutoCloseable {
 
   /** Needs percent-encoding in a URL. */
   static final String PASSWORD = "p@ss+word";
@@ -36,7 +36,7 @@ final class Postgres implements AutoCloseable {
   private Process server;
   private Connection session;
 
-  Postgres(Path folder) throws IOException, InterruptedException {
+  public Postgres(Path folder) throws IOException, InterruptedException {
     assumeTrue(Files.exists(VERSIONS), "requires postgresql");
     this.folder = folder;
     try (Stream<Path> found = Files.list(VERSIONS)) {
@@ -75,7 +75,7 @@ final class Postgres implements AutoCloseable {
     return run("postgres", "-h", "127.0.0.1", "-p", "" + port, "-k", "");
   }
 
-  String url() {
+  public String url() {
     return url("postgres:p%40ss+word");
   }
 
@@ -83,7 +83,7 @@ final class Postgres implements AutoCloseable {
     return "postgres://%s@127.0.0.1:%d/postgres".formatted(credentials, port);
   }
 
-  String jdbcUrl() {
+  public String jdbcUrl() {
     return "jdbc:postgresql://127.0.0.1:%d/postgres?user=postgres&password=p%%40ss%%2Bword"
         .formatted(port);
   }
@@ -96,12 +96,12 @@ final class Postgres implements AutoCloseable {
     }
   }
 
-  void createOutbox() {
+  public void createOutbox() {
     sql(Invocation.of("relay", "--print-schema").out());
   }
 
   /** Runs statements, and returns the first column of their result. */
-  List<String> sql(String text, Object... values) {
+  public List<String> sql(String text, Object... values) {
     return sql(session, text, values);
   }
 
@@ -140,7 +140,7 @@ final class Postgres implements AutoCloseable {
   }
 
   /** Waits until exactly so many rows of the outbox match a condition. */
-  void awaitRows(int count, String condition) {
+  public void awaitRows(int count, String condition) {
     await("count(*) = %d FROM vez_outbox WHERE %s".formatted(count, condition));
   }
 

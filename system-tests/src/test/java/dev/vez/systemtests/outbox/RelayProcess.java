@@ -16,12 +16,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 
 /** {@code vez relay} in a process that ends with this one. Its log goes to standard error. */
-final class RelayProcess implements AutoCloseable {
+public final class RelayProcess implements AutoCloseable {
 
   private final int port = LoopbackPorts.free();
   private final Process process;
 
-  RelayProcess(Postgres postgres, String broker) throws IOException {
+  public RelayProcess(Postgres postgres, String broker) throws IOException {
     // Without the class archive, which is meant for brokers.
     List<String> command = Programs.vez(false, List.of("-Xmx128m", "-XX:+UseSerialGC"));
     command.removeIf(flag -> flag.contains("SharedArchive"));
