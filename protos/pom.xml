@@ -19,7 +19,7 @@
     <!-- The client uses it. -->
     <vez.release>17</vez.release>
     <protobuf.version>${protobuf-client.version}</protobuf.version>
-    <!-- -Dvez.docs=write makes docs/reference/api.md anew instead of comparing with it. -->
+    <!-- -Dvez.docs=write regenerates docs/reference/grpc instead of comparing with it. -->
     <vez.docs>compare</vez.docs>
   </properties>
 
@@ -63,7 +63,7 @@
         <groupId>io.github.ascopes</groupId>
         <artifactId>protobuf-maven-plugin</artifactId>
         <configuration>
-          <!-- With the comments, for the reference in docs/reference/api.md. -->
+          <!-- With the comments, for the reference in docs/reference/grpc. -->
           <outputDescriptorFile>${project.build.directory}/descriptors/api.desc</outputDescriptorFile>
           <outputDescriptorIncludeImports>true</outputDescriptorIncludeImports>
           <outputDescriptorIncludeSourceInfo>true</outputDescriptorIncludeSourceInfo>

@@ -23,7 +23,7 @@ import (
 type Options struct {
 	// Address is a URL such as http://localhost:5555, or https://node1:5555,node2:5555 for some or all nodes of a cluster.
 	// It defaults to VEZ_ADDR. For several cells, name them: a=https://a1,a2;b=https://b1, optionally with entries such
-	// as pin:acme=b and consume:a. See docs/operations/scaling.md.
+	// as pin:acme=b and consume:a. See docs/operations/cells.md.
 	Address string
 
 	// APIKey defaults to VEZ_API_KEY. If cells have different keys, pass a list: a=KEY;b=KEY.

@@ -529,7 +529,7 @@ export interface ClientOptions {
   /**
    * Such as `http://localhost:5555`, or `https://node1:5555,node2:5555` for some or all nodes of a cluster; by
    * default the environment variable `VEZ_ADDR`. For several cells, name them: `a=https://a1,a2;b=https://b1`,
-   * optionally with entries such as `pin:acme=b` and `consume:a`. See docs/operations/scaling.md.
+   * optionally with entries such as `pin:acme=b` and `consume:a`. See docs/operations/cells.md.
    */
   address?: string;
 

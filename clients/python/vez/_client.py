@@ -68,7 +68,7 @@ class Client:
         address: such as ``http://localhost:5555``, or ``https://node1:5555,node2:5555`` for some or all nodes of a
             cluster; by default the environment variable ``VEZ_ADDR``, or ``http://localhost:5555``. For several
             cells, name them: ``a=https://a1,a2;b=https://b1``, optionally with entries such as ``pin:acme=b`` and
-            ``consume:a``. See docs/operations/scaling.md.
+            ``consume:a``. See docs/operations/cells.md.
         api_key: by default the environment variable ``VEZ_API_KEY``. If cells have different keys: ``a=KEY;b=KEY``.
         tls_ca: file with the CA certificates to trust, in PEM format; by default the environment variable
             ``VEZ_TLS_CA_CERT``, else ``SSL_CERT_FILE``, else gRPC's root certificates. An ``http://`` address

@@ -12,7 +12,7 @@ groups:
         annotations:
           summary: Vez on {{ $labels.instance }} is down
           description: Prometheus cannot scrape this node. In a cluster, the other nodes serve its queues.
-          runbook_url: docs/operations/operations.md#vezdown
+          runbook_url: docs/operations/alerts.md#vezdown
 
       - alert: VezAbsent
         # A pod that service discovery has dropped has no "up" series, so VezDown misses it.
@@ -25,7 +25,7 @@ groups:
         annotations:
           summary: All nodes of {{ $labels.job }} have disappeared
           description: Prometheus no longer finds any node, so no other alert can fire.
-          runbook_url: docs/operations/operations.md#vezabsent
+          runbook_url: docs/operations/alerts.md#vezabsent
 
       - alert: VezNotServing
         expr: vez_node_serving == 0
@@ -35,7 +35,7 @@ groups:
         annotations:
           summary: Vez on {{ $labels.instance }} is not accepting calls
           description: The node has failed, or the cluster has no leader.
-          runbook_url: docs/operations/operations.md#veznotserving
+          runbook_url: docs/operations/alerts.md#veznotserving
 
       - alert: VezNoLeader
         expr: max by (job, group) (vez_raft_leader) == 0
@@ -45,7 +45,7 @@ groups:
         annotations:
           summary: The cluster {{ $labels.job }} has no leader{{ with $labels.group }} in group {{ . }}{{ end }}
           description: The {{ if $labels.group }}group{{ else }}cluster{{ end }} cannot accept or deliver messages.
-          runbook_url: docs/operations/operations.md#veznoleader
+          runbook_url: docs/operations/alerts.md#veznoleader
 
       - alert: VezLeaderChanges
         expr: max by (job, group) (increase(vez_raft_leader_changes_total[15m])) > 10
@@ -54,7 +54,7 @@ groups:
         annotations:
           summary: The cluster {{ $labels.job }} is changing leaders too often{{ with $labels.group }} in group {{ . }}{{ end }}
           description: '{{ $value | printf "%.0f" }} leader changes in the last 15 minutes.'
-          runbook_url: docs/operations/operations.md#vezleaderchanges
+          runbook_url: docs/operations/alerts.md#vezleaderchanges
 
       - alert: VezReplicationLag
         # Not a number of entries: Prometheus scrapes the nodes at different times.
@@ -70,7 +70,7 @@ groups:
         annotations:
           summary: The replica on {{ $labels.instance }} is lagging{{ with $labels.group }} in group {{ . }}{{ end }}
           description: The replica is missing log entries from more than five minutes ago. The cluster may lose its majority if another node fails.
-          runbook_url: docs/operations/operations.md#vezreplicationlag
+          runbook_url: docs/operations/alerts.md#vezreplicationlag
 
       - alert: VezReplicasDiverged
         # The range bridges leader changes, and checks at which the diverged node did not answer.
@@ -80,7 +80,7 @@ groups:
         annotations:
           summary: The replicas of the cluster {{ $labels.job }} have diverged{{ with $labels.group }} in group {{ . }}{{ end }}
           description: Nodes have different data at the same log index. A leader change can lose or duplicate messages.
-          runbook_url: docs/operations/operations.md#vezreplicasdiverged
+          runbook_url: docs/operations/alerts.md#vezreplicasdiverged
 
       - alert: VezDiskFull
         expr: vez_disk_free_bytes < vez_disk_reserve_bytes
@@ -90,7 +90,7 @@ groups:
         annotations:
           summary: Vez on {{ $labels.instance }} is rejecting messages because its disk is full
           description: '{{ $value | humanize1024 }}B free, less than storage.disk_reserve_bytes.'
-          runbook_url: docs/operations/operations.md#vezdiskfull
+          runbook_url: docs/operations/alerts.md#vezdiskfull
 
       - alert: VezDiskFillsUp
         # A flood can fill a large disk within minutes. Slow growth counts only if little is left.
@@ -105,7 +105,7 @@ groups:
         annotations:
           summary: The disk of Vez on {{ $labels.instance }} will soon be full
           description: Vez rejects new messages when its disk is full.
-          runbook_url: docs/operations/operations.md#vezdiskfillsup
+          runbook_url: docs/operations/alerts.md#vezdiskfillsup
 
       - alert: VezSlowCommits
         expr: |-
@@ -116,7 +116,7 @@ groups:
         annotations:
           summary: Commits on {{ $labels.instance }} are slow
           description: 'The 99th percentile of commit latency is {{ $value | humanizeDuration }}.'
-          runbook_url: docs/operations/operations.md#vezslowcommits
+          runbook_url: docs/operations/alerts.md#vezslowcommits
 
       - alert: VezMemoryLow
         # The heap fills up between two garbage collections, so only the lowest value counts.
@@ -127,7 +127,7 @@ groups:
         annotations:
           summary: Vez on {{ $labels.instance }} is low on {{ $labels.area }} memory
           description: '{{ $value | humanizePercentage }} in use. The process exits if the heap fills up.'
-          runbook_url: docs/operations/operations.md#vezmemorylow
+          runbook_url: docs/operations/alerts.md#vezmemorylow
 
       - alert: VezBackupOld
         # Silent until there is a first backup.
@@ -137,7 +137,7 @@ groups:
         annotations:
           summary: The latest backup of {{ $labels.job }} is stale
           description: The backup was created {{ $value | humanizeDuration }} ago.
-          runbook_url: docs/operations/operations.md#vezbackupold
+          runbook_url: docs/operations/alerts.md#vezbackupold
 
       - alert: VezCertificateExpires
         expr: vez_certificate_expiry_seconds - time() < 14 * 86400
@@ -146,7 +146,7 @@ groups:
         annotations:
           summary: A TLS certificate of Vez on {{ $labels.instance }} expires soon or has expired
           description: The certificate for {{ $labels.connections }} expires in {{ $value | humanizeDuration }} (negative if it has expired). After expiry, new connections fail.
-          runbook_url: docs/operations/operations.md#vezcertificateexpires
+          runbook_url: docs/operations/alerts.md#vezcertificateexpires
 
       - alert: VezQueueStuck
         # Messages wait, workers are connected, and nothing was delivered.
@@ -160,7 +160,7 @@ groups:
         annotations:
           summary: Queue {{ $labels.queue }} has workers, but is not delivering messages
           description: The oldest message has been waiting for {{ $value | humanizeDuration }}.
-          runbook_url: docs/operations/operations.md#vezqueuestuck
+          runbook_url: docs/operations/alerts.md#vezqueuestuck
 
       - alert: VezQueueWithoutWorker
         expr: vez_queue_oldest_pending_age_seconds > 900 and vez_queue_workers == 0 unless vez_queue_dead_letters
@@ -170,7 +170,7 @@ groups:
         annotations:
           summary: Queue {{ $labels.queue }} has pending messages, but no workers
           description: The oldest message has been waiting for {{ $value | humanizeDuration }}.
-          runbook_url: docs/operations/operations.md#vezqueuewithoutworker
+          runbook_url: docs/operations/alerts.md#vezqueuewithoutworker
 
       - alert: VezMessagesWaitLong
         expr: |-
@@ -182,7 +182,7 @@ groups:
         annotations:
           summary: Messages in queue {{ $labels.queue }} have been waiting for hours
           description: The oldest message has been waiting for {{ $value | humanizeDuration }}, for a worker or a limit.
-          runbook_url: docs/operations/operations.md#vezmessageswaitlong
+          runbook_url: docs/operations/alerts.md#vezmessageswaitlong
 
       - alert: VezJobRunsLong
         # Workers extend the lease of a hung handler forever, unless the queue has a timeout_ms.
@@ -193,7 +193,7 @@ groups:
         annotations:
           summary: A job of queue {{ $labels.queue }} has been running for more than an hour
           description: The job started {{ $value | humanizeDuration }} ago, and is holding a worker and one of its tenant's slots.
-          runbook_url: docs/operations/operations.md#vezjobrunslong
+          runbook_url: docs/operations/alerts.md#vezjobrunslong
 
       - alert: VezHighFailureRate
         # Retries are far apart, so failures count for 30 minutes. The alert ends once acks outnumber failures again.
@@ -215,7 +215,7 @@ groups:
         annotations:
           summary: Most attempts in queue {{ $labels.queue }} are failing
           description: '{{ $value | printf "%.0f" }} attempts failed in the last 30 minutes, and failures outnumber successes.'
-          runbook_url: docs/operations/operations.md#vezhighfailurerate
+          runbook_url: docs/operations/alerts.md#vezhighfailurerate
 
       - alert: VezTenantFailing
         expr: |-
@@ -227,7 +227,7 @@ groups:
         annotations:
           summary: Most attempts of a tenant in queue {{ $labels.queue }} are failing
           description: They have been failing for {{ $value | humanizeDuration }}.
-          runbook_url: docs/operations/operations.md#veztenantfailing
+          runbook_url: docs/operations/alerts.md#veztenantfailing
 
       - alert: VezRetriesWaiting
         expr: |-
@@ -239,7 +239,7 @@ groups:
         annotations:
           summary: Many jobs in queue {{ $labels.queue }} are waiting for their next attempt
           description: '{{ $value }} jobs are in their retry delay, although few attempts fail now.'
-          runbook_url: docs/operations/operations.md#vezretrieswaiting
+          runbook_url: docs/operations/alerts.md#vezretrieswaiting
 
       - alert: VezLaneBlocked
         # The range bridges the attempts of the message, and leader changes.
@@ -250,7 +250,7 @@ groups:
         annotations:
           summary: A failing message blocks a lane or tenant in queue {{ $labels.queue }}
           description: The message has been waiting for {{ $value | humanizeDuration }}.
-          runbook_url: docs/operations/operations.md#vezlaneblocked
+          runbook_url: docs/operations/alerts.md#vezlaneblocked
 
       - alert: VezBatchStalled
         expr: max by (job, queue) (max_over_time(vez_queue_problem_age_seconds{kind="batch_stalled"}[3m]))
@@ -260,7 +260,7 @@ groups:
         annotations:
           summary: A batch in queue {{ $labels.queue }} has stalled
           description: The batch has made no progress for {{ $value | humanizeDuration }}.
-          runbook_url: docs/operations/operations.md#vezbatchstalled
+          runbook_url: docs/operations/alerts.md#vezbatchstalled
 
       - alert: VezScheduleSkipping
         expr: max by (job, queue) (max_over_time(vez_queue_problem_age_seconds{kind="schedule_skipping"}[3m])) > 600
@@ -270,7 +270,7 @@ groups:
         annotations:
           summary: A schedule in queue {{ $labels.queue }} keeps skipping its runs
           description: Its last run has not ended after {{ $value | humanizeDuration }}.
-          runbook_url: docs/operations/operations.md#vezscheduleskipping
+          runbook_url: docs/operations/alerts.md#vezscheduleskipping
 
       - alert: VezScheduleOverdue
         expr: max by (job, queue) (max_over_time(vez_queue_problem_age_seconds{kind="schedule_overdue"}[3m]))
@@ -280,7 +280,7 @@ groups:
         annotations:
           summary: A schedule in queue {{ $labels.queue }} cannot start its run
           description: The run was due {{ $value | humanizeDuration }} ago.
-          runbook_url: docs/operations/operations.md#vezscheduleoverdue
+          runbook_url: docs/operations/alerts.md#vezscheduleoverdue
 
       - alert: VezMessagesExpiring
         expr: max by (job, queue) (vez_queue_problem_age_seconds{kind="expiring"})
@@ -290,7 +290,7 @@ groups:
         annotations:
           summary: Messages in queue {{ $labels.queue }} are expiring
           description: They reached the end of their time to live, and will never run.
-          runbook_url: docs/operations/operations.md#vezmessagesexpiring
+          runbook_url: docs/operations/alerts.md#vezmessagesexpiring
 
       - alert: VezDeadLetterQueueMissing
         expr: max by (job, queue) (max_over_time(vez_queue_problem_age_seconds{kind="no_dead_letter_queue"}[3m]))
@@ -300,7 +300,7 @@ groups:
         annotations:
           summary: Queue {{ $labels.queue }} has no dead-letter queue
           description: Messages that have used up their attempts are retried forever.
-          runbook_url: docs/operations/operations.md#vezdeadletterqueuemissing
+          runbook_url: docs/operations/alerts.md#vezdeadletterqueuemissing
 
       - alert: VezDeadLetters
         expr: sum by (job, queue) (vez_queue_dead_letters) > 0
@@ -309,7 +309,7 @@ groups:
         annotations:
           summary: Queue {{ $labels.queue }} contains dead letters
           description: '{{ $value }} messages have been dead-lettered.'
-          runbook_url: docs/operations/operations.md#vezdeadletters
+          runbook_url: docs/operations/alerts.md#vezdeadletters
 
       - alert: VezScriptErrors
         expr: sum by (job, queue, hook) (rate(vez_lua_errors_total[5m])) > 0
@@ -319,7 +319,7 @@ groups:
         annotations:
           summary: The {{ $labels.hook }} script of queue {{ $labels.queue }} is failing
           description: If an on_enqueue script fails, the message is rejected.
-          runbook_url: docs/operations/operations.md#vezscripterrors
+          runbook_url: docs/operations/alerts.md#vezscripterrors
 
       - alert: VezOutboxDown
         expr: count by (job) (last_over_time(vez_outbox_healthy[1d])) unless count by (job) (vez_outbox_healthy == 1)
@@ -329,7 +329,7 @@ groups:
         annotations:
           summary: No outbox relay is healthy
           description: The relays are down, or cannot reach PostgreSQL or a cell. Committed jobs are waiting.
-          runbook_url: docs/operations/operations.md#vezoutboxdown
+          runbook_url: docs/operations/alerts.md#vezoutboxdown
 
       - alert: VezOutboxDelayed
         expr: max by (job) (vez_outbox_oldest_row_age_seconds) > 60
@@ -339,7 +339,7 @@ groups:
         annotations:
           summary: Rows are waiting in the outbox
           description: The oldest row was inserted {{ $value | humanizeDuration }} ago.
-          runbook_url: docs/operations/operations.md#vezoutboxdelayed
+          runbook_url: docs/operations/alerts.md#vezoutboxdelayed
 
       - alert: VezOutboxRejectedRows
         expr: max by (job) (vez_outbox_rejected_rows) > 0
@@ -349,4 +349,4 @@ groups:
         annotations:
           summary: The outbox contains rejected rows
           description: '{{ $value }} rows are not published until you repair them.'
-          runbook_url: docs/operations/operations.md#vezoutboxrejectedrows
+          runbook_url: docs/operations/alerts.md#vezoutboxrejectedrows

@@ -101,7 +101,7 @@ class ChartIT {
             "alert: VezDiskFull",
             // Templates of Prometheus, not of Helm.
             "{{ $labels.instance }}",
-            "runbook_url: https://example.com/vez/docs/operations/operations.md#vezdiskfull",
+            "runbook_url: https://example.com/vez/docs/operations/alerts.md#vezdiskfull",
             "grafana_dashboard: \"1\"",
             "\"title\": \"Replication lag\"");
   }

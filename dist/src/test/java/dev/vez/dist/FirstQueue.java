@@ -12,8 +12,8 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The first queue of the README: a broker, a queue, three messages, and their fair delivery. A
- * script chooses the tenant of one message, to show that the package can run scripts.
+ * The first queue of the documentation: a broker, three messages, and their fair delivery. A script
+ * chooses the tenant of one message, to show that the package can run scripts.
  */
 final class FirstQueue {
 

@@ -14,47 +14,67 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
- * Generates the API reference: every service and method of the public protocol, and every message,
- * field and enum of {@code vez.v1}, with its comment.
+ * Generates the API reference, with a page for each service: every method of the public protocol,
+ * and every message, field and enum of {@code vez.v1}, with its comment.
  */
 final class ApiReference {
 
   private static final String VEZ = "vez.v1";
   private static final List<String> PUBLIC_PACKAGES = List.of(VEZ, "fila.v1");
 
-  private final StringBuilder page = new StringBuilder();
-
   private ApiReference() {}
 
-  static String of(FileDescriptorSet files) {
-    ApiReference reference = new ApiReference();
-    reference.page.append(
-        """
-        # API reference
+  /** Returns the text of each page, by its file name. */
+  static Map<String, String> of(FileDescriptorSet set) {
+    List<FileDescriptorProto> files =
+        set.getFileList().stream()
+            .filter(file -> PUBLIC_PACKAGES.contains(file.getPackage()))
+            // The compiler's order depends on the file system.
+            .sorted(Comparator.comparing(FileDescriptorProto::getName).reversed())
+            .toList();
+    List<FileDescriptorProto> withTypes =
+        files.stream().filter(file -> file.getPackage().equals(VEZ)).toList();
+    Map<String, String> typePages = new HashMap<>();
+    for (FileDescriptorProto file : withTypes) {
+      Stream.concat(
+              file.getMessageTypeList().stream()
+                  .filter(message -> message.getFieldCount() > 0)
+                  .map(DescriptorProto::getName),
+              file.getEnumTypeList().stream().map(EnumDescriptorProto::getName))
+          .forEach(name -> typePages.put("." + VEZ + "." + name, pageOf(file)));
+    }
 
-        The calls and non-empty messages of the gRPC API `vez.v1`, followed by the calls of `fila.v1`. For the messages of `fila.v1`, see its [protocol files](../../protos/src/main/protobuf/fila/v1).
-        `mvn -pl protos test -Dvez.docs=write` generates this page from the comments of the [protocol](../../protos/src/main/protobuf).
-        One port serves all services, together with gRPC health checking and server reflection.
-
-        Each error contains a reason that programs can read. [vez.v1.ErrorReason](#vezv1errorreason) lists the reasons and says when to retry.
-        """);
-    for (String name : PUBLIC_PACKAGES) {
-      List<FileDescriptorProto> ofPackage =
-          files.getFileList().stream()
-              .filter(file -> file.getPackage().equals(name))
-              // The compiler's order depends on the file system. This one puts service.proto before
-              // admin.proto.
-              .sorted(Comparator.comparing(FileDescriptorProto::getName).reversed())
-              .toList();
-      ofPackage.forEach(file -> new FilePage(file).appendTo(reference.page, true));
-      if (name.equals(VEZ)) {
-        ofPackage.forEach(file -> new FilePage(file).appendTo(reference.page, false));
+    Map<String, StringBuilder> pages = new TreeMap<>();
+    for (FileDescriptorProto file : files) {
+      for (int i = 0; i < file.getServiceCount(); i++) {
+        new FilePage(file, typePages)
+            .service(pages.computeIfAbsent(pageOf(file), name -> new StringBuilder()), i);
       }
     }
-    return reference.page.toString();
+    for (FileDescriptorProto file : withTypes) {
+      new FilePage(file, typePages).types(pages.get(pageOf(file)));
+    }
+    Map<String, String> texts = new TreeMap<>();
+    pages.forEach((name, page) -> texts.put(name, page.toString()));
+    return texts;
+  }
+
+  /**
+   * The types of a file without a service appear on the page of the service that uses them most.
+   */
+  private static String pageOf(FileDescriptorProto file) {
+    return switch (file.getName()) {
+      case "vez/v1/admin.proto", "vez/v1/settings.proto" -> "vez-admin.md";
+      case "vez/v1/cluster.proto" -> "cluster-admin.md";
+      case "fila/v1/service.proto" -> "fila-service.md";
+      case "fila/v1/admin.proto" -> "fila-admin.md";
+      default -> "vez-service.md";
+    };
   }
 
   /** The part of the page for one proto file. */
@@ -72,10 +92,12 @@ final class ApiReference {
     private static final int VALUES = EnumDescriptorProto.VALUE_FIELD_NUMBER;
 
     private final FileDescriptorProto file;
+    private final Map<String, String> typePages;
     private final Map<List<Integer>, String> comments = new HashMap<>();
 
-    FilePage(FileDescriptorProto file) {
+    FilePage(FileDescriptorProto file, Map<String, String> typePages) {
       this.file = file;
+      this.typePages = typePages;
       for (Location location : file.getSourceCodeInfo().getLocationList()) {
         comments.put(
             location.getPathList(),
@@ -83,33 +105,28 @@ final class ApiReference {
       }
     }
 
-    void appendTo(StringBuilder page, boolean services) {
-      if (services) {
-        for (int i = 0; i < file.getServiceCount(); i++) {
-          service(page, i);
-        }
-      } else {
-        for (int i = 0; i < file.getMessageTypeCount(); i++) {
-          message(page, i);
-        }
-        for (int i = 0; i < file.getEnumTypeCount(); i++) {
-          enumeration(page, i);
-        }
+    void types(StringBuilder page) {
+      page.append("\n## Types in ").append(file.getName()).append('\n');
+      for (int i = 0; i < file.getMessageTypeCount(); i++) {
+        message(page, i);
+      }
+      for (int i = 0; i < file.getEnumTypeCount(); i++) {
+        enumeration(page, i);
       }
     }
 
-    private void service(StringBuilder page, int index) {
+    void service(StringBuilder page, int index) {
       ServiceDescriptorProto service = file.getService(index);
-      page.append("\n## ").append(file.getPackage()).append('.').append(service.getName());
-      page.append("\n\n").append(text(List.of(SERVICES, index))).append('\n');
+      page.append("# ").append(file.getPackage()).append('.').append(service.getName());
+      page.append("\n\n").append(text(List.of(SERVICES, index))).append("\n\n");
+      page.append("<!-- Generated by `mvn -pl protos test -Dvez.docs=write`. -->\n\n## Calls\n");
       for (int i = 0; i < service.getMethodCount(); i++) {
         MethodDescriptorProto method = service.getMethod(i);
-        page.append("\n### ").append(method.getName()).append("\n\n`");
-        page.append(method.getClientStreaming() ? "stream " : "")
-            .append(simple(method.getInputType()));
-        page.append("` to `");
-        page.append(method.getServerStreaming() ? "stream " : "");
-        page.append(simple(method.getOutputType())).append("`\n\n");
+        page.append("\n### ").append(method.getName()).append("\n\n");
+        page.append(method.getClientStreaming() ? "stream of " : "");
+        page.append(link(method.getInputType())).append(" → ");
+        page.append(method.getServerStreaming() ? "stream of " : "");
+        page.append(link(method.getOutputType())).append("\n\n");
         page.append(text(List.of(SERVICES, index, METHODS, i))).append('\n');
       }
     }
@@ -145,7 +162,7 @@ final class ApiReference {
     }
 
     private void heading(StringBuilder page, String name, List<Integer> path) {
-      page.append("\n## ").append(file.getPackage()).append('.').append(name).append('\n');
+      page.append("\n### ").append(file.getPackage()).append('.').append(name).append('\n');
       String about = text(path);
       if (!about.isEmpty()) {
         page.append('\n').append(about).append('\n');
@@ -175,7 +192,7 @@ final class ApiReference {
       return before.isEmpty() || before.endsWith("\n") ? before + item : before + "\n" + item;
     }
 
-    private static String typeOf(DescriptorProto message, FieldDescriptorProto field) {
+    private String typeOf(DescriptorProto message, FieldDescriptorProto field) {
       for (DescriptorProto nested : message.getNestedTypeList()) {
         if (nested.getOptions().getMapEntry()
             && field.getTypeName().endsWith("." + nested.getName())) {
@@ -187,16 +204,22 @@ final class ApiReference {
       return (repeated ? "repeated " : "") + scalar(field);
     }
 
-    private static String scalar(FieldDescriptorProto field) {
+    private String scalar(FieldDescriptorProto field) {
       String type = field.getTypeName();
       if (type.isEmpty()) {
         return field.getType().name().replace("TYPE_", "").toLowerCase(Locale.ROOT);
       }
-      String name = simple(type);
-      // Types of other packages keep their full name, and have no section here.
-      return name.contains(".")
-          ? name
-          : "[%s](#%s)".formatted(name, type.replace(".", "").toLowerCase(Locale.ROOT));
+      return link(type);
+    }
+
+    /** Empty messages and the types of other packages have no link. */
+    private String link(String type) {
+      String page = typePages.get(type);
+      if (page == null) {
+        return simple(type);
+      }
+      String anchor = type.replace(".", "").toLowerCase(Locale.ROOT);
+      return "[%s](%s#%s)".formatted(simple(type), page.equals(pageOf(file)) ? "" : page, anchor);
     }
 
     /** Returns the type's name, without its package if that is a public one. */

@@ -200,7 +200,7 @@ public final class ConfigKeys {
           "log.format",
           choice(LogFormat.class),
           LogFormat.TEXT,
-          "Format of log messages: a line of text, or a JSON object per line ([operations.md](../operations/operations.md#logs)).");
+          "Format of log messages: a line of text, or a JSON object per line ([monitoring.md](../operations/monitoring.md#logs)).");
 
   /** In the order of the documentation. */
   public static final List<ConfigKey<?>> ALL =

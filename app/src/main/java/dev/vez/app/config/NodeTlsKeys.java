@@ -31,7 +31,7 @@ public final class NodeTlsKeys {
           secret(SECRET_LENGTH_MIN),
           "",
           "A second secret to accept while the secret is being rotated node by node"
-              + " ([security.md](../operations/security.md#replace-the-cluster-secret)).");
+              + " ([tls.md](../operations/tls.md#replace-the-cluster-secret)).");
 
   public static final ConfigKey<Optional<Path>> CERTIFICATE =
       new ConfigKey<>(
@@ -88,7 +88,7 @@ public final class NodeTlsKeys {
           where,
           "`cluster.secret` is the same as `cluster.secret_previous`, so the secret would"
               + " not be rotated. Environment variables such as VEZ_CLUSTER_SECRET override the"
-              + " file: see docs/operations/security.md, \"Replace the cluster secret\"");
+              + " file: see docs/operations/tls.md, \"Replace the cluster secret\"");
     }
   }
 

@@ -45,8 +45,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Checks that docs/reference/metrics.md describes exactly the metrics that Prometheus gets, and that the
- * dashboard and the alerts use them.
+ * Checks that docs/reference/metrics.md describes exactly the metrics that Prometheus gets, and
+ * that the dashboard and the alerts use them.
  */
 @Timeout(60)
 final class MetricsDocumentIT {
@@ -174,17 +174,19 @@ final class MetricsDocumentIT {
   @Test
   void shouldExplainEveryAlert() throws IOException {
     String alerts = Files.readString(MONITORING.resolve("alerts.yaml"));
-    String operations = Files.readString(Path.of("..", "docs", "operations", "operations.md"));
+    String runbooks = Files.readString(Path.of("..", "docs", "operations", "alerts.md"));
     List<String> names = ALERT.matcher(alerts).results().map(alert -> alert.group(1)).toList();
 
     assertThat(names)
         .hasSizeGreaterThan(10)
         .allSatisfy(
             name -> {
-              assertThat(operations).contains("\n### " + name + "\n");
+              assertThat(runbooks).contains("\n## " + name + "\n");
               assertThat(alerts)
                   .contains(
-                      "runbook_url: docs/operations/operations.md#" + name.toLowerCase(Locale.ROOT) + "\n");
+                      "runbook_url: docs/operations/alerts.md#"
+                          + name.toLowerCase(Locale.ROOT)
+                          + "\n");
               assertThat(Files.readString(TESTS))
                   .contains("- name: " + name + "\n", "- name: " + name + " stays silent");
             });

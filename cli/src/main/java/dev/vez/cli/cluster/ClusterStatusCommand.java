@@ -70,7 +70,7 @@ final class ClusterStatusCommand extends ClusterSubcommand {
     print(state.status(), _ -> printForPeople(state));
     if (!state.diverged().isEmpty()) {
       throw new CommandFailure(
-          "the replicas have diverged: %s differ from the others at the same log index; see docs/operations/operations.md#vezreplicasdiverged"
+          "the replicas have diverged: %s differ from the others at the same log index; see docs/operations/alerts.md#vezreplicasdiverged"
               .formatted(state.diverged()));
     }
   }

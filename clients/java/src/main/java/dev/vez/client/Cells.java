@@ -14,8 +14,8 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * The brokers or clusters among which an application divides its tenants (docs/operations/scaling.md). An
- * ordinary address is one cell with an empty name. Thread-safe.
+ * The brokers or clusters among which an application divides its tenants
+ * (docs/operations/cells.md). An ordinary address is one cell with an empty name. Thread-safe.
  */
 public final class Cells {
 

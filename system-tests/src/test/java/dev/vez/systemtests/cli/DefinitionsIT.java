@@ -203,7 +203,7 @@ final class DefinitionsIT {
 
   @Test
   void shouldImportTheDocumentedFileAndKeepDeclarationsThatAFileOmits() throws IOException {
-    String page = Files.readString(Path.of("..", "docs", "operations", "operations.md"));
+    String page = Files.readString(Path.of("..", "docs", "operations", "definitions.md"));
     int start = page.indexOf("format_version = 1");
     Path file = folder.resolve("vez.toml");
     try (VezServer server = start("data")) {

@@ -38,6 +38,9 @@ final class DocumentedSessionsIT {
 
   private static final Path ROOT = Path.of("..");
 
+  /** Creates the queue that the other pages use. */
+  private static final String FIRST_QUEUE = "docs/getting-started/first-queue.md";
+
   private static final String STARTED = "the broker of this test is already running";
   private static final String CERTIFICATES =
       "writes into the working directory, see CertCommandsTest";
@@ -48,51 +51,63 @@ final class DocumentedSessionsIT {
 
   /** First commands of the blocks that do not run here, by page, with the reason. */
   private static final Map<String, Map<String, String>> NOT_RUN =
-      Map.of(
-          "README.md",
-          Map.of("./vez demo", "DemoIT runs it", "./vez server", STARTED),
-          "docs/reference/cli.md",
-          Map.of(
-              "vez context add staging --addr https://staging.example.com:5555 --ca ca.pem"
-                  + " --api-key-file staging.key",
-              "needs other brokers, see ContextCommandsTest",
-              "vez consume orders --timeout 5s || [ $? -eq 3 ]",
-              "needs a shell, and waits"),
-          "docs/operations/security.md",
-          Map.of(
-              "export VEZ_API_KEY=$(vez auth token)",
-              CERTIFICATES,
-              "vez cert node 1 2 3 --dir node-certs",
-              CERTIFICATES,
-              "vez cert client billing",
-              CERTIFICATES,
-              "export VEZ_ADDR=https://broker.example:5555 VEZ_TLS_CA_CERT=certs/ca.pem",
-              OTHER_HOST,
-              "vez --addr https://broker.example:5555 --tls-ca-cert certs/ca.pem"
-                  + " --tls-cert certs/billing.pem --tls-key certs/billing.key queue list",
-              OTHER_HOST),
-          "docs/operations/operations.md",
-          Map.of("vez export > vez.toml", "needs a shell, see DefinitionsIT"),
-          "docs/operations/backup.md",
-          Map.of(
-              "vez backup create /backups/vez",
-              BACKUP,
-              "vez backup create s3://my-bucket/vez",
-              BACKUP,
-              "vez backup restore /backups/vez --data-dir /var/lib/vez/data",
-              BACKUP),
-          "docs/operations/groups.md",
-          Map.of("vez group move billing --nodes 4,5,6", "needs six nodes, see RaftGroupsIT"),
-          "docs/guides/outbox.md",
-          Map.of("vez relay --print-schema | psql shop", POSTGRES),
-          "docs/operations/recovery.md",
-          Map.of(
-              "vez store salvage --data-dir data --to data.billing --group 3",
-              "needs a stopped broker, see GroupOperationsIT"),
-          "docs/operations/scaling.md",
-          Map.of("vez pins 'a=a1:5555;b=b1:5555;c=c1:5555'", "needs cells, see CellCommandsIT"),
-          "docs/internals/simulation.md",
-          Map.of("./vez simulate --seeds 1000", "takes minutes, see SimulateCommandTest"));
+      Map.ofEntries(
+          Map.entry("README.md", Map.of("./vez demo", "DemoIT runs it")),
+          Map.entry(FIRST_QUEUE, Map.of("./vez server", STARTED)),
+          Map.entry(
+              "docs/reference/cli.md",
+              Map.of(
+                  "vez context add staging --addr https://staging.example.com:5555 --ca ca.pem"
+                      + " --api-key-file staging.key",
+                  "needs other brokers, see ContextCommandsTest",
+                  "vez consume orders --timeout 5s || [ $? -eq 3 ]",
+                  "needs a shell, and waits")),
+          Map.entry(
+              "docs/operations/security.md",
+              Map.of(
+                  "export VEZ_API_KEY=$(vez auth token)",
+                  CERTIFICATES,
+                  "export VEZ_ADDR=https://broker.example:5555 VEZ_TLS_CA_CERT=certs/ca.pem",
+                  OTHER_HOST)),
+          Map.entry(
+              "docs/operations/tls.md",
+              Map.of(
+                  "vez cert node 1 2 3 --dir node-certs",
+                  CERTIFICATES,
+                  "vez cert client billing",
+                  CERTIFICATES,
+                  "vez --addr https://broker.example:5555 --tls-ca-cert certs/ca.pem"
+                      + " --tls-cert certs/billing.pem --tls-key certs/billing.key queue list",
+                  OTHER_HOST)),
+          Map.entry(
+              "docs/operations/definitions.md",
+              Map.of("vez export > vez.toml", "needs a shell, see DefinitionsIT")),
+          Map.entry(
+              "docs/operations/backup.md",
+              Map.of(
+                  "vez backup create /backups/vez",
+                  BACKUP,
+                  "vez backup create s3://my-bucket/vez",
+                  BACKUP,
+                  "vez backup restore /backups/vez --data-dir /var/lib/vez/data",
+                  BACKUP)),
+          Map.entry(
+              "docs/operations/groups.md",
+              Map.of("vez group move billing --nodes 4,5,6", "needs six nodes, see RaftGroupsIT")),
+          Map.entry(
+              "docs/guides/outbox.md", Map.of("vez relay --print-schema | psql shop", POSTGRES)),
+          Map.entry(
+              "docs/operations/recovery.md",
+              Map.of(
+                  "vez store salvage --data-dir data --to data.billing --group 3",
+                  "needs a stopped broker, see GroupOperationsIT")),
+          Map.entry(
+              "docs/operations/running-cells.md",
+              Map.of(
+                  "vez pins 'a=a1:5555;b=b1:5555;c=c1:5555'", "needs cells, see CellCommandsIT")),
+          Map.entry(
+              "docs/internals/simulation.md",
+              Map.of("./vez simulate --seeds 1000", "takes minutes, see SimulateCommandTest")));
 
   /** A fenced block with its language and content, or an indented one. */
   private static final Pattern BLOCK =
@@ -124,12 +139,14 @@ final class DocumentedSessionsIT {
   @Test
   void shouldRunTheReadmeAndThenTheGuides() throws IOException {
     run("README.md");
+    run(FIRST_QUEUE);
     vez("queue", "create", "jobs");
     try (Stream<Path> files = Files.walk(ROOT.resolve("docs"))) {
       List<Path> pages =
           files
               .filter(file -> file.toString().endsWith(".md"))
               .filter(file -> !file.getParent().endsWith("adr"))
+              .filter(file -> !file.endsWith(FIRST_QUEUE))
               .sorted(Comparator.comparing(Path::getFileName))
               .toList();
       for (Path page : pages) {

@@ -39,14 +39,14 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * A tenant floods a queue whose script is wrong, and the disk fills up. An operator follows the
- * runbook in docs/operations/operations.md, and other tenants notice nothing.
+ * runbook in docs/operations/incidents.md, and other tenants notice nothing.
  */
 @Timeout(300)
 @Tag("long")
 @Tag("rotation-0")
 final class IncidentDrillIT {
 
-  private static final Path OPERATIONS = Path.of("..", "docs", "operations", "operations.md");
+  private static final Path INCIDENTS = Path.of("..", "docs", "operations", "incidents.md");
   private static final Pattern RUNBOOK =
       Pattern.compile("(?s)\n## A tenant floods a queue\n(.*?)\n## ");
 
@@ -194,7 +194,7 @@ final class IncidentDrillIT {
 
   private static List<String> documentedCommands() throws IOException {
     return RUNBOOK
-        .matcher(Files.readString(OPERATIONS))
+        .matcher(Files.readString(INCIDENTS))
         .results()
         .flatMap(section -> section.group(1).lines())
         .filter(line -> line.startsWith("    vez "))

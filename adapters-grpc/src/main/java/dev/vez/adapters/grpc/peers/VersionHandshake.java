@@ -74,7 +74,7 @@ public final class VersionHandshake implements ServerInterceptor {
       return null;
     }
     String error =
-        "incompatible versions: %s runs %s, but %s runs %s. Install the same version on all nodes (see docs/operations/clustering.md#upgrade)"
+        "incompatible versions: %s runs %s, but %s runs %s. Install the same version on all nodes (see docs/operations/upgrade.md)"
             .formatted(
                 other,
                 version == null ? "an older version of Vez (release unknown)" : version.describe(),

@@ -73,7 +73,7 @@ public final class DivergenceDetector {
     if (!diverged.isEmpty() && before % CHECKS_PER_ERROR == 0) {
       LOG.error(
           "{}{} at the same log index. A leader change can lose or duplicate messages. See"
-              + " docs/operations/operations.md#vezreplicasdiverged",
+              + " docs/operations/alerts.md#vezreplicasdiverged",
           group.logPrefix(),
           summary(diverged));
     }
