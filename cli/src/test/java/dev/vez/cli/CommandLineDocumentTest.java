@@ -17,8 +17,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 import picocli.CommandLine;
 
 /**
- * Checks that docs/reference/cli.md lists every command, that all pages use commands and options that exist,
- * and that the help of every command has an example.
+ * Checks that docs/reference/cli.md lists every command, that all pages use commands and options
+ * that exist, and that the help of every command has an example.
  */
 final class CommandLineDocumentTest {
 
@@ -82,7 +82,7 @@ final class CommandLineDocumentTest {
       return Stream.concat(
           Stream.of(Path.of("..", "README.md")),
           files.filter(file -> file.toString().endsWith(".md")))
-          .filter(file -> !file.getParent().endsWith("adr"))
+          .filter(file -> !file.toString().contains("/adr/"))
           .sorted()
           .toList()
           .stream();

@@ -50,7 +50,10 @@ final class DocumentationTest {
         files.map(file -> file.getFileName().toString().replace(".java", "")).forEach(tests::add);
       }
     }
-    assertThat(TEST_NAME.matcher(Files.readString(ROOT.resolve("docs/internals/how-we-know.md"))).results())
+    assertThat(
+            TEST_NAME
+                .matcher(Files.readString(ROOT.resolve("docs/internals/how-we-know.md")))
+                .results())
         .extracting(MatchResult::group)
         .isNotEmpty()
         .isSubsetOf(tests);
@@ -61,7 +64,7 @@ final class DocumentationTest {
         Stream<Path> clients = Files.walk(ROOT.resolve("clients"), 2)) {
       return Stream.concat(
               docs.filter(file -> file.toString().endsWith(".md"))
-                  .filter(file -> !file.getParent().endsWith("adr")),
+                  .filter(file -> !file.toString().contains("/adr/")),
               clients.filter(file -> file.endsWith("README.md")))
           .map(file -> ROOT.relativize(file).toString())
           .sorted()

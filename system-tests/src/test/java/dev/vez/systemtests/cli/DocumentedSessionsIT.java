@@ -145,7 +145,7 @@ final class DocumentedSessionsIT {
       List<Path> pages =
           files
               .filter(file -> file.toString().endsWith(".md"))
-              .filter(file -> !file.getParent().endsWith("adr"))
+              .filter(file -> !file.toString().contains("/adr/"))
               .filter(file -> !file.endsWith(FIRST_QUEUE))
               .sorted(Comparator.comparing(Path::getFileName))
               .toList();
