@@ -50,7 +50,7 @@ class AlertsIT {
   @Test
   void shouldScaleWorkersWithTheDocumentedQuery() throws IOException {
     String query =
-        Files.readAllLines(Path.of("../docs/reference/metrics.md")).stream()
+        Files.readAllLines(Path.of("../docs/operations/autoscaling.md")).stream()
             .map(String::strip)
             .filter(line -> line.startsWith("query: "))
             .findFirst()
