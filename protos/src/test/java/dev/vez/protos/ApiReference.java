@@ -1,5 +1,7 @@
 package dev.vez.protos;
 
+import static java.util.Objects.requireNonNull;
+
 import com.google.protobuf.DescriptorProtos.DescriptorProto;
 import com.google.protobuf.DescriptorProtos.EnumDescriptorProto;
 import com.google.protobuf.DescriptorProtos.EnumValueDescriptorProto;
@@ -57,7 +59,7 @@ final class ApiReference {
       }
     }
     for (FileDescriptorProto file : withTypes) {
-      new FilePage(file, typePages).types(pages.get(pageOf(file)));
+      new FilePage(file, typePages).types(requireNonNull(pages.get(pageOf(file))));
     }
     Map<String, String> texts = new TreeMap<>();
     pages.forEach((name, page) -> texts.put(name, page.toString()));
