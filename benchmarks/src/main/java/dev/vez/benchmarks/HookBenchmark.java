@@ -25,8 +25,8 @@ import org.openjdk.jmh.annotations.Warmup;
 
 /**
  * Measures one call of a script, from the message headers to the script's output. The first script
- * is the first example in docs/reference/hooks.md. It reads two headers and returns three fields. Targets: 5
- * us for the median and 50 us for the 99th percentile.
+ * is the first example in docs/reference/hooks.md. It reads two headers and returns three fields.
+ * Targets: 5 us for the median and 50 us for the 99th percentile.
  */
 @State(Scope.Thread)
 @BenchmarkMode(Mode.SampleTime)

@@ -24,8 +24,8 @@ final class SimulationIT {
   private static final long QUICK_SEEDS = 12;
 
   /**
-   * Enough for every kind of fault, and to detect most defects in docs/internals/simulation.md. {@code
-   * MutantIT} runs the seeds that detect the others.
+   * Enough for every kind of fault, and to detect most defects in docs/internals/simulation.md.
+   * {@code MutantIT} runs the seeds that detect the others.
    */
   private static final long GATE_SEEDS = 476;
 

@@ -48,7 +48,8 @@ public final class ConfigLoader {
     ConfigFile.read(file, values);
     if (file.endsWith("fila.toml") && !values.problems().isEmpty()) {
       values.problem(
-          file.toString(), "docs/guides/migrating-from-fila.md lists how Vez's keys differ from Fila's");
+          file.toString(),
+          "docs/guides/migrating-from-fila.md lists how Vez's keys differ from Fila's");
     }
   }
 

@@ -13,7 +13,10 @@ import java.util.Objects;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
-/** Generates the tables of docs/reference/settings.md from {@link Setting}, with {@code -Dvez.docs=write}. */
+/**
+ * Generates the tables of docs/reference/settings.md from {@link Setting}, with {@code
+ * -Dvez.docs=write}.
+ */
 class SettingsReferenceTest {
 
   private static final Path PAGE = Path.of("..", "docs", "reference", "settings.md");

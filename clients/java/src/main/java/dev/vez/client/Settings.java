@@ -16,7 +16,8 @@ import java.util.Objects;
  * }</pre>
  *
  * <p>A negative count or duration causes an {@link IllegalArgumentException}. The broker checks the
- * ranges, which docs/reference/settings.md lists, and rejects settings that do not apply to the target.
+ * ranges, which docs/reference/settings.md lists, and rejects settings that do not apply to the
+ * target.
  */
 public final class Settings {
 

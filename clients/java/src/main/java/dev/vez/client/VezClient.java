@@ -733,8 +733,8 @@ public final class VezClient implements Publisher, AutoCloseable {
   // Managing jobs
 
   /**
-   * Returns the calls that list, retry, redrive and stop jobs (docs/guides/managing-jobs.md), with this
-   * client's API key, timeout and failover. They throw {@link VezException}. A change is never
+   * Returns the calls that list, retry, redrive and stop jobs (docs/guides/managing-jobs.md), with
+   * this client's API key, timeout and failover. They throw {@link VezException}. A change is never
    * executed twice: after a broken connection, the reason is {@code OUTCOME_UNKNOWN}.
    *
    * <p>With several cells, the request's tenant chooses the cell. Without a tenant, a call throws

@@ -56,7 +56,8 @@ import java.util.function.Function;
 
 /**
  * Encodes records for the store, and hashes them for the state digest. A record's body holds
- * whatever its key does not. See docs/internals/store.md for the format and the rules for changing it.
+ * whatever its key does not. See docs/internals/store.md for the format and the rules for changing
+ * it.
  *
  * <p>Equal records have equal bodies, on every node and in every version that knows their fields.
  * Not thread-safe, except for {@link #decode}.

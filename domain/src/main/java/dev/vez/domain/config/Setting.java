@@ -12,8 +12,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The table of all settings of queues, tenants and shared limits. Validation, permissions, help and
- * docs/reference/settings.md derive from it. A new setting needs a row here, a field with the same name in
- * settings.proto, and the code that enforces it.
+ * docs/reference/settings.md derive from it. A new setting needs a row here, a field with the same
+ * name in settings.proto, and the code that enforces it.
  */
 @SuppressWarnings("ImmutableEnumChecker") // Types and defaults are immutable values.
 public enum Setting {

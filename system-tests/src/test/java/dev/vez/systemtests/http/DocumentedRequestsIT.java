@@ -25,8 +25,9 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Runs the {@code curl} commands of docs/reference/http.md in their order, with a real broker. Compares the
- * output of those after {@code $}. Names in capitals stand for values of earlier responses.
+ * Runs the {@code curl} commands of docs/reference/http.md in their order, with a real broker.
+ * Compares the output of those after {@code $}. Names in capitals stand for values of earlier
+ * responses.
  */
 @Timeout(120)
 final class DocumentedRequestsIT {
