@@ -15,7 +15,7 @@ import (
 var notSent = regexp.MustCompile(`Error while dialing|name resolver error`)
 
 // Admin has a method for each call of the service VezAdmin; see docs/guides/managing-jobs.md. A change is never executed twice:
-// after a broken connection, the Error has the reason OUTCOME_UNKNOWN.
+// after a broken connection, the [Error] has the reason OUTCOME_UNKNOWN.
 type Admin struct {
 	client *Client
 	cell   string
@@ -69,9 +69,9 @@ func (a Admin) call(ctx context.Context, name protoreflect.Name, request, respon
 	return err
 }
 
-// DeclareSchedules declares the schedules of an existing queue as a set: up to 1,000 messages with a UniqueKey, and Cron or
-// Every. Schedules of the previous declaration end unless they are in this one. Those from Publish are not affected. It
-// requires admin permission for the queue.
+// DeclareSchedules declares the schedules of an existing queue as a set: up to 1,000 messages with a [UniqueKey], and
+// [Cron] or [Every]. Schedules of the previous declaration end unless they are in this one. Those from [Client.Publish]
+// are not affected. It requires admin permission for the queue.
 func (c *Client) DeclareSchedules(ctx context.Context, queue string, schedules []Message) error {
 	parts := map[*cell][]*proto.NewMessage{}
 	for i, message := range schedules {

@@ -8,7 +8,7 @@ import (
 	"example.com/vez/vezpb"
 )
 
-// Declares the settings that an application wants for a queue, a tenant or a shared limit, and creates a
+// Declare declares the settings that an application wants for a queue, a tenant or a shared limit, and creates a
 // missing queue with its dead-letter queue. Overrides remain. Any number of processes may make the same
 // call at once. If one value is invalid, nothing changes.
 //
@@ -21,7 +21,7 @@ func (a Admin) Declare(ctx context.Context, request *vezpb.DeclareRequest) (*vez
 	return response, a.call(ctx, "Declare", request, response)
 }
 
-// Sets or removes overrides, which take precedence over declared values. If one value is invalid, nothing
+// Override sets or removes overrides, which take precedence over declared values. If one value is invalid, nothing
 // changes.
 //
 // Requires admin permission for the queue. Limits, weights and `paused` require it for all queues.
@@ -33,7 +33,7 @@ func (a Admin) Override(ctx context.Context, request *vezpb.OverrideRequest) (*v
 	return response, a.call(ctx, "Override", request, response)
 }
 
-// Returns the declared, overridden and effective settings of a target. Requires view permission for the
+// GetSettings returns the declared, overridden and effective settings of a target. Requires view permission for the
 // queue, or for all queues if the target is a shared limit.
 //
 // NOT_FOUND: the queue does not exist.
@@ -42,25 +42,25 @@ func (a Admin) GetSettings(ctx context.Context, request *vezpb.Target) (*vezpb.S
 	return response, a.call(ctx, "GetSettings", request, response)
 }
 
-// Lists the settings of all targets that the caller may view, in pages.
+// ListSettings lists the settings of all targets that the caller may view, in pages.
 func (a Admin) ListSettings(ctx context.Context, request *vezpb.ListSettingsRequest) (*vezpb.ListSettingsResponse, error) {
 	response := &vezpb.ListSettingsResponse{}
 	return response, a.call(ctx, "ListSettings", request, response)
 }
 
-// Describes all settings, for tools that show or edit them.
+// DescribeSettings describes all settings, for tools that show or edit them.
 func (a Admin) DescribeSettings(ctx context.Context, request *vezpb.DescribeSettingsRequest) (*vezpb.DescribeSettingsResponse, error) {
 	response := &vezpb.DescribeSettingsResponse{}
 	return response, a.call(ctx, "DescribeSettings", request, response)
 }
 
-// Lists the queues that the caller may view, including dead-letter queues, ordered by name.
+// ListQueues lists the queues that the caller may view, including dead-letter queues, ordered by name.
 func (a Admin) ListQueues(ctx context.Context, request *vezpb.ListQueuesRequest) (*vezpb.ListQueuesResponse, error) {
 	response := &vezpb.ListQueuesResponse{}
 	return response, a.call(ctx, "ListQueues", request, response)
 }
 
-// Returns a page of the queues that the caller may view, the worst problem first, with their counts and
+// GetOverview returns a page of the queues that the caller may view, the worst problem first, with their counts and
 // rates. Queues named `*.dlq` appear only as `dead_letters`. The response may be two seconds old, or five
 // with over 1,000 queues, so frequent calls cost little.
 //
@@ -70,7 +70,7 @@ func (a Admin) GetOverview(ctx context.Context, request *vezpb.GetOverviewReques
 	return response, a.call(ctx, "GetOverview", request, response)
 }
 
-// Returns the problems of the broker itself: no leader, a node that is down, a disk that is nearly
+// GetHealth returns the problems of the broker itself: no leader, a node that is down, a disk that is nearly
 // full, an old backup. The node that receives the call answers it, even without a leader. Requires view
 // permission for a queue.
 func (a Admin) GetHealth(ctx context.Context, request *vezpb.GetHealthRequest) (*vezpb.GetHealthResponse, error) {
@@ -78,13 +78,13 @@ func (a Admin) GetHealth(ctx context.Context, request *vezpb.GetHealthRequest) (
 	return response, a.call(ctx, "GetHealth", request, response)
 }
 
-// Returns the version of the called node. Any API key may call it.
+// GetVersion returns the version of the called node. Any API key may call it.
 func (a Admin) GetVersion(ctx context.Context, request *vezpb.GetVersionRequest) (*vezpb.Version, error) {
 	response := &vezpb.Version{}
 	return response, a.call(ctx, "GetVersion", request, response)
 }
 
-// Returns what producers and workers may know about a queue, or lists the queues that the caller may use.
+// DescribeQueues returns what producers and workers may know about a queue, or lists the queues that the caller may use.
 // Any permission for a queue is enough.
 //
 // NOT_FOUND: the queue does not exist.
@@ -93,7 +93,7 @@ func (a Admin) DescribeQueues(ctx context.Context, request *vezpb.DescribeQueues
 	return response, a.call(ctx, "DescribeQueues", request, response)
 }
 
-// Deletes a queue and its own NAME.dlq, with all their messages, and disconnects their workers.
+// DeleteQueue deletes a queue and its own NAME.dlq, with all their messages, and disconnects their workers.
 // Requires admin permission for the queue.
 //
 // NOT_FOUND: the queue does not exist.
@@ -102,14 +102,14 @@ func (a Admin) DeleteQueue(ctx context.Context, request *vezpb.DeleteQueueReques
 	return response, a.call(ctx, "DeleteQueue", request, response)
 }
 
-// Returns the available tokens of the first 1,000 shared limits that have a rate, ordered by name.
+// ListSharedLimits returns the available tokens of the first 1,000 shared limits that have a rate, ordered by name.
 // Requires view permission for all queues.
 func (a Admin) ListSharedLimits(ctx context.Context, request *vezpb.ListSharedLimitsRequest) (*vezpb.ListSharedLimitsResponse, error) {
 	response := &vezpb.ListSharedLimitsResponse{}
 	return response, a.call(ctx, "ListSharedLimits", request, response)
 }
 
-// Moves messages from a dead-letter queue back to their sources. It can select messages by tenant, lane or
+// Redrive moves messages from a dead-letter queue back to their sources. It can select messages by tenant, lane or
 // error, limit the rate, or only count. A message stays if its source no longer exists, or if it has none
 // because it was published to a queue that is not a NAME.dlq.
 //
@@ -129,7 +129,7 @@ func (a Admin) Redrive(ctx context.Context, request *vezpb.RedriveRequest) (*vez
 	return response, a.call(ctx, "Redrive", request, response)
 }
 
-// Explains what is wrong with a queue, why the messages of its tenants wait, how fast they are processed,
+// Explain explains what is wrong with a queue, why the messages of its tenants wait, how fast they are processed,
 // and about when they will start.
 //
 // Requires view permission for the queue. `errors` requires admin permission.
@@ -140,7 +140,7 @@ func (a Admin) Explain(ctx context.Context, request *vezpb.ExplainRequest) (*vez
 	return response, a.call(ctx, "Explain", request, response)
 }
 
-// Shows messages of a queue. Does not lease them, and does not change their order or attempts.
+// PeekMessages shows messages of a queue. Does not lease them, and does not change their order or attempts.
 //
 // Messages move while they are listed. A message can therefore be missing in all pages, or be in
 // two of them.
@@ -155,7 +155,7 @@ func (a Admin) PeekMessages(ctx context.Context, request *vezpb.PeekMessagesRequ
 	return response, a.call(ctx, "PeekMessages", request, response)
 }
 
-// Retries the jobs that wait for their next attempt when the call starts. With `keep_order`, it ends the
+// RetryMessages retries the jobs that wait for their next attempt when the call starts. With `keep_order`, it ends the
 // pauses that their retry delays have begun. Other pauses, limits and scheduled messages are not affected.
 //
 // The broker works in small steps, and continues even if the caller no longer waits. Requires admin
@@ -168,7 +168,7 @@ func (a Admin) RetryMessages(ctx context.Context, request *vezpb.RetryMessagesRe
 	return response, a.call(ctx, "RetryMessages", request, response)
 }
 
-// Makes a scheduled or retrying message pending now, behind the other pending messages of its tenant. For a
+// RetryMessage makes a scheduled or retrying message pending now, behind the other pending messages of its tenant. For a
 // failed message that waits in a paused lane, as with `keep_order`, it ends the pause; without a lane, the
 // tenant's pause. Requires admin permission for the queue.
 //
@@ -179,7 +179,7 @@ func (a Admin) RetryMessage(ctx context.Context, request *vezpb.MessageRequest) 
 	return response, a.call(ctx, "RetryMessage", request, response)
 }
 
-// Moves a pending, scheduled or retrying message to the dead-letter queue, with its errors. With `keep_order`,
+// DeadLetterMessage moves a pending, scheduled or retrying message to the dead-letter queue, with its errors. With `keep_order`,
 // the messages behind it no longer wait for its retry. Requires admin permission for the queue.
 //
 // NOT_FOUND: as for RetryMessage.
@@ -189,7 +189,7 @@ func (a Admin) DeadLetterMessage(ctx context.Context, request *vezpb.MessageRequ
 	return response, a.call(ctx, "DeadLetterMessage", request, response)
 }
 
-// Moves one dead letter back to its original queue. Requires the same permission as Redrive.
+// RedriveMessage moves one dead letter back to its original queue. Requires the same permission as Redrive.
 //
 // NOT_FOUND: as for RetryMessage.
 // INVALID_ARGUMENT: the message is not a dead letter, or its original queue does not exist.
@@ -198,7 +198,7 @@ func (a Admin) RedriveMessage(ctx context.Context, request *vezpb.MessageRequest
 	return response, a.call(ctx, "RedriveMessage", request, response)
 }
 
-// Deletes a message that is not running. For a running job, use StopJob. Requires admin
+// DeleteMessage deletes a message that is not running. For a running job, use StopJob. Requires admin
 // permission for the queue.
 //
 // NOT_FOUND: as for RetryMessage.
@@ -208,7 +208,7 @@ func (a Admin) DeleteMessage(ctx context.Context, request *vezpb.MessageRequest)
 	return response, a.call(ctx, "DeleteMessage", request, response)
 }
 
-// Tells a running job to stop. Its lease cannot be extended beyond 30 seconds from now, so its tenant
+// StopJob tells a running job to stop. Its lease cannot be extended beyond 30 seconds from now, so its tenant
 // gets the slot back even if the handler hangs. Requires admin permission for the queue.
 //
 // NOT_FOUND: the queue does not exist, or the job is not running (reason LEASE_NOT_FOUND).
@@ -217,7 +217,7 @@ func (a Admin) StopJob(ctx context.Context, request *vezpb.StopJobRequest) (*vez
 	return response, a.call(ctx, "StopJob", request, response)
 }
 
-// Finds unfinished members of a batch, in the queues that the caller may view. There is no index, so the
+// ListBatchMembers finds unfinished members of a batch, in the queues that the caller may view. There is no index, so the
 // broker scans up to 100,000 messages. Requires view permission for the queue of the follow-up.
 //
 // NOT_FOUND: the queue does not exist, or no follow-up waits under the key (reason MESSAGE_NOT_FOUND).
@@ -226,7 +226,7 @@ func (a Admin) ListBatchMembers(ctx context.Context, request *vezpb.ListBatchMem
 	return response, a.call(ctx, "ListBatchMembers", request, response)
 }
 
-// Closes, releases, cancels or deletes a batch. Requires admin permission for the queue of the follow-up.
+// ChangeBatch closes, releases, cancels or deletes a batch. Requires admin permission for the queue of the follow-up.
 //
 // NOT_FOUND: as for ListBatchMembers.
 // INVALID_ARGUMENT: the action is missing, or would close or release a cancelled batch.
@@ -235,7 +235,7 @@ func (a Admin) ChangeBatch(ctx context.Context, request *vezpb.ChangeBatchReques
 	return response, a.call(ctx, "ChangeBatch", request, response)
 }
 
-// Runs a schedule now, pauses it or resumes it. Requires admin permission for the queue.
+// ChangeSchedule runs a schedule now, pauses it or resumes it. Requires admin permission for the queue.
 //
 // NOT_FOUND: the queue does not exist, or no schedule has the key (reason MESSAGE_NOT_FOUND).
 // INVALID_ARGUMENT: the action is missing, or would start a run while another is running or has yet to start.
@@ -244,7 +244,7 @@ func (a Admin) ChangeSchedule(ctx context.Context, request *vezpb.ChangeSchedule
 	return response, a.call(ctx, "ChangeSchedule", request, response)
 }
 
-// Declares the schedules that an application wants in a queue. Schedules of the queue's previous declaration
+// DeclareSchedules declares the schedules that an application wants in a queue. Schedules of the queue's previous declaration
 // end unless they are in this one. Other schedules are not affected. An unchanged schedule is not written
 // again, and a paused one stays paused. If one schedule is rejected, nothing changes. Repeating the call is
 // harmless. Requires admin permission for the queue.
@@ -257,7 +257,7 @@ func (a Admin) DeclareSchedules(ctx context.Context, request *vezpb.DeclareSched
 	return response, a.call(ctx, "DeclareSchedules", request, response)
 }
 
-// Removes the messages of a queue that are pending, scheduled or retrying when the call starts. Running
+// PurgeMessages removes the messages of a queue that are pending, scheduled or retrying when the call starts. Running
 // jobs remain, and can return to the queue later. The broker works in small steps, so other queues are
 // not delayed.
 //
@@ -275,7 +275,7 @@ func (a Admin) PurgeMessages(ctx context.Context, request *vezpb.PurgeMessagesRe
 	return response, a.call(ctx, "PurgeMessages", request, response)
 }
 
-// Lists the lanes of a tenant, and what each of them waits for. A lane exists while it has a pending
+// ListLanes lists the lanes of a tenant, and what each of them waits for. A lane exists while it has a pending
 // message, a running job, a pause or a rate limit that has not recovered. Requires view permission for the
 // queue.
 //
@@ -285,7 +285,7 @@ func (a Admin) ListLanes(ctx context.Context, request *vezpb.ListLanesRequest) (
 	return response, a.call(ctx, "ListLanes", request, response)
 }
 
-// Stops the deliveries of a tenant or of one of its lanes for some time, or resumes them. Replaces any earlier
+// Pause stops the deliveries of a tenant or of one of its lanes for some time, or resumes them. Replaces any earlier
 // pause, also one that a worker, a script or a retry has begun, but not the setting `paused`. Messages are
 // still accepted, and running jobs continue. The tenant or lane need not exist yet. Requires admin permission
 // for the queue.
@@ -297,7 +297,7 @@ func (a Admin) Pause(ctx context.Context, request *vezpb.PauseRequest) (*vezpb.P
 	return response, a.call(ctx, "Pause", request, response)
 }
 
-// Starts to give the messages of a queue the tenants and shared limits that its current on_enqueue script
+// StartRekey starts to give the messages of a queue the tenants and shared limits that its current on_enqueue script
 // and its setting `shared_limits` choose. Use it after changing either. Replaces a rekey that is in progress.
 //
 // The broker works in small steps, and continues after restarts and leader changes. Messages keep
@@ -312,7 +312,7 @@ func (a Admin) StartRekey(ctx context.Context, request *vezpb.StartRekeyRequest)
 	return response, a.call(ctx, "StartRekey", request, response)
 }
 
-// Returns the progress or result of the last rekey of a queue. Requires admin permission for the
+// GetRekeyProgress returns the progress or result of the last rekey of a queue. Requires admin permission for the
 // queue.
 //
 // NOT_FOUND: the queue does not exist.
@@ -321,7 +321,7 @@ func (a Admin) GetRekeyProgress(ctx context.Context, request *vezpb.GetRekeyProg
 	return response, a.call(ctx, "GetRekeyProgress", request, response)
 }
 
-// Shows what an on_enqueue script would decide about messages that are in the queue. Changes nothing.
+// PreviewScript shows what an on_enqueue script would decide about messages that are in the queue. Changes nothing.
 //
 // Requires admin permission for the queue.
 //
@@ -332,7 +332,7 @@ func (a Admin) PreviewScript(ctx context.Context, request *vezpb.PreviewScriptRe
 	return response, a.call(ctx, "PreviewScript", request, response)
 }
 
-// Copies the complete state, as of one log entry, for ReadCheckpoint. Messages flow on meanwhile. The
+// CreateCheckpoint copies the complete state, as of one log entry, for ReadCheckpoint. Messages flow on meanwhile. The
 // copy shares its files with the broker, so it is quick and needs hardly any space. There is one copy at
 // a time. It is deleted when the next one is created, and ten minutes after it was last read.
 //
@@ -342,7 +342,7 @@ func (a Admin) CreateCheckpoint(ctx context.Context, request *vezpb.CreateCheckp
 	return response, a.call(ctx, "CreateCheckpoint", request, response)
 }
 
-// Returns a part of a file of a checkpoint. Only a superadmin may call this.
+// ReadCheckpoint returns a part of a file of a checkpoint. Only a superadmin may call this.
 //
 // INVALID_ARGUMENT: there is no such checkpoint or file, for example because another node has become the
 // leader. Create a new one.
@@ -351,7 +351,7 @@ func (a Admin) ReadCheckpoint(ctx context.Context, request *vezpb.ReadCheckpoint
 	return response, a.call(ctx, "ReadCheckpoint", request, response)
 }
 
-// Sets or removes an entry of the runtime configuration, which scripts read with `vez.get`. A key that
+// SetConfig sets or removes an entry of the runtime configuration, which scripts read with `vez.get`. A key that
 // Fila defines, such as `throttle.NAME`, overrides the corresponding setting. Requires admin permission
 // for all queues.
 //
@@ -361,27 +361,27 @@ func (a Admin) SetConfig(ctx context.Context, request *vezpb.SetConfigRequest) (
 	return response, a.call(ctx, "SetConfig", request, response)
 }
 
-// Returns an entry of the runtime configuration. Requires admin permission for all queues, or view
+// GetConfig returns an entry of the runtime configuration. Requires admin permission for all queues, or view
 // permission for the queue that the key concerns.
 func (a Admin) GetConfig(ctx context.Context, request *vezpb.GetConfigRequest) (*vezpb.GetConfigResponse, error) {
 	response := &vezpb.GetConfigResponse{}
 	return response, a.call(ctx, "GetConfig", request, response)
 }
 
-// Lists the entries of the runtime configuration that the caller may read, at most 10,000, ordered by key.
+// ListConfig lists the entries of the runtime configuration that the caller may read, at most 10,000, ordered by key.
 func (a Admin) ListConfig(ctx context.Context, request *vezpb.ListConfigRequest) (*vezpb.ListConfigResponse, error) {
 	response := &vezpb.ListConfigResponse{}
 	return response, a.call(ctx, "ListConfig", request, response)
 }
 
-// Creates an API key without permissions. Only this response contains its token. Requires admin
+// CreateApiKey creates an API key without permissions. Only this response contains its token. Requires admin
 // permission for a queue.
 func (a Admin) CreateApiKey(ctx context.Context, request *vezpb.CreateApiKeyRequest) (*vezpb.CreateApiKeyResponse, error) {
 	response := &vezpb.CreateApiKeyResponse{}
 	return response, a.call(ctx, "CreateApiKey", request, response)
 }
 
-// Replaces the permissions of an API key. The caller must be an admin of the queues that they concern.
+// SetPermissions replaces the permissions of an API key. The caller must be an admin of the queues that they concern.
 //
 // NOT_FOUND: the API key does not exist.
 // INVALID_ARGUMENT: a permission is invalid, or is not `produce` although the key is bound to a tenant.
@@ -390,14 +390,14 @@ func (a Admin) SetPermissions(ctx context.Context, request *vezpb.SetPermissions
 	return response, a.call(ctx, "SetPermissions", request, response)
 }
 
-// Lists all API keys with their permissions, but without their tokens. Requires admin permission for all
+// ListApiKeys lists all API keys with their permissions, but without their tokens. Requires admin permission for all
 // queues.
 func (a Admin) ListApiKeys(ctx context.Context, request *vezpb.ListApiKeysRequest) (*vezpb.ListApiKeysResponse, error) {
 	response := &vezpb.ListApiKeysResponse{}
 	return response, a.call(ctx, "ListApiKeys", request, response)
 }
 
-// Revokes an API key, and ends its streams. Requires admin permission for all queues.
+// RevokeApiKey revokes an API key, and ends its streams. Requires admin permission for all queues.
 //
 // NOT_FOUND: the API key does not exist.
 func (a Admin) RevokeApiKey(ctx context.Context, request *vezpb.RevokeApiKeyRequest) (*vezpb.RevokeApiKeyResponse, error) {
@@ -405,14 +405,14 @@ func (a Admin) RevokeApiKey(ctx context.Context, request *vezpb.RevokeApiKeyRequ
 	return response, a.call(ctx, "RevokeApiKey", request, response)
 }
 
-// Stops requiring API keys on all nodes of the cluster. A node whose configuration contains a
+// DisableAuthentication stops requiring API keys on all nodes of the cluster. A node whose configuration contains a
 // bootstrap key still requires one. Only a superadmin may call this.
 func (a Admin) DisableAuthentication(ctx context.Context, request *vezpb.DisableAuthenticationRequest) (*vezpb.DisableAuthenticationResponse, error) {
 	response := &vezpb.DisableAuthenticationResponse{}
 	return response, a.call(ctx, "DisableAuthentication", request, response)
 }
 
-// Creates a Raft group, which has its own log and leader, and owns the queues and shared limits that match its
+// CreateGroup creates a Raft group, which has its own log and leader, and owns the queues and shared limits that match its
 // patterns. Repeating the call is harmless. All changes of groups require admin permission for all queues.
 //
 // INVALID_ARGUMENT: the name is taken, a node cannot have a replica, or a pattern overlaps another group's or
@@ -423,7 +423,7 @@ func (a Admin) CreateGroup(ctx context.Context, request *vezpb.CreateGroupReques
 	return response, a.call(ctx, "CreateGroup", request, response)
 }
 
-// Adds patterns to a group. Patterns cannot be removed.
+// AddGroupPatterns adds patterns to a group. Patterns cannot be removed.
 //
 // NOT_FOUND: the group does not exist.
 // INVALID_ARGUMENT: as for the patterns of CreateGroup.
@@ -432,7 +432,7 @@ func (a Admin) AddGroupPatterns(ctx context.Context, request *vezpb.AddGroupPatt
 	return response, a.call(ctx, "AddGroupPatterns", request, response)
 }
 
-// Starts to move a group's replicas to other nodes. ListGroups shows the progress.
+// MoveGroup starts to move a group's replicas to other nodes. ListGroups shows the progress.
 //
 // NOT_FOUND: the group does not exist.
 // INVALID_ARGUMENT: a node cannot have a replica, or the broker is standalone.
@@ -441,7 +441,7 @@ func (a Admin) MoveGroup(ctx context.Context, request *vezpb.MoveGroupRequest) (
 	return response, a.call(ctx, "MoveGroup", request, response)
 }
 
-// Deletes a group.
+// DeleteGroup deletes a group.
 //
 // NOT_FOUND: the group does not exist.
 // INVALID_ARGUMENT: the group still has queues; or `force` is set, and the group has not lost its majority.
@@ -450,7 +450,7 @@ func (a Admin) DeleteGroup(ctx context.Context, request *vezpb.DeleteGroupReques
 	return response, a.call(ctx, "DeleteGroup", request, response)
 }
 
-// Lists the groups other than `default`. The node that receives the call answers it, even without a leader.
+// ListGroups lists the groups other than `default`. The node that receives the call answers it, even without a leader.
 // Requires view permission for all queues.
 func (a Admin) ListGroups(ctx context.Context, request *vezpb.ListGroupsRequest) (*vezpb.ListGroupsResponse, error) {
 	response := &vezpb.ListGroupsResponse{}

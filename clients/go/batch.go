@@ -10,7 +10,7 @@ import (
 // Each batch has its own buffer. In the publisher's, members that wait for room in a backlog would block other messages.
 const membersBytes = unansweredBytes / 16
 
-// Batch is an open batch of jobs, and its Handle. Goroutines may share it until the fill function returns.
+// Batch is an open batch of jobs, and its [Handle]. Goroutines may share it until the fill function returns.
 type Batch struct {
 	// Published is the follow-up. In Job.Batch, it has no ID or Status, because only the ack publishes it.
 	Published
@@ -18,20 +18,22 @@ type Batch struct {
 	publish func(member Message) error
 }
 
-// Publish adds a member, which gets the batch's tenant and takes no IdempotencyKey. Like Client.Send, it blocks only while its
-// buffer is full, so it may return the error of an earlier member. After any error, the batch fails.
+// Publish adds a member, which gets the batch's tenant and takes no [IdempotencyKey]. Like [Client.Send], it blocks only
+// while its buffer is full, so it may return the error of an earlier member. After any error, the batch fails.
 func (b *Batch) Publish(member Message) error {
 	return b.publish(member)
 }
 
 // Batch runs a batch of jobs. The function fill publishes the members, which start at once. When it has returned and all
 // members are durable, Batch closes the batch, and returns its follow-up. The follow-up is delivered when all members have
-// ended, and has their Job.Counts. By default, it has a random UniqueKey, and a BatchTimeout of 7 days. If it is Skipped, fill
-// still runs, but its members are discarded. While the tenant's backlog is full, each member waits up to Options.Timeout.
+// ended, and has their Job.Counts. By default, it has a random [UniqueKey], and a [BatchTimeout] of 7 days. If it is
+// Skipped, fill still runs, but its members are discarded. While the tenant's backlog is full, each member waits up to
+// Options.Timeout.
 //
-// If fill returns an error or panics, or a member is not accepted, the batch is cancelled: members that have not started are
-// dropped, and the key is held until the last member has ended. Batch returns the follow-up along with the error, so that Lookup
-// can wait for that. If the batch times out, or is cancelled or purged while it is open, the error matches ErrBatchClosed.
+// If fill returns an error or panics, or a member is not accepted, the batch is cancelled: members that have not started
+// are dropped, and the key is held until the last member has ended. Batch returns the follow-up along with the error, so
+// that [Client.Lookup] can wait for that. If the batch times out, or is cancelled or purged while it is open, the error
+// matches [ErrBatchClosed].
 func (c *Client) Batch(ctx context.Context, followUp Message, fill func(batch *Batch) error) (published Published, err error) {
 	ctx, end := c.observe(ctx, followUp)
 	defer func() { end(published.ID, err) }()

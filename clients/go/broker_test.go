@@ -10,6 +10,7 @@ import (
 	"log"
 	"net"
 	"net/http"
+	"os"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -37,6 +38,7 @@ func TestMain(m *testing.M) {
 		log.Fatal(err)
 	}
 	defer broker.Close()
+	os.Setenv("VEZ_ADDR", broker.Address) // for the examples
 	log.SetOutput(&logged)
 	m.Run()
 }

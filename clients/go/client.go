@@ -1,4 +1,3 @@
-// Package vez is the Go client for Vez, a message broker for multi-tenant workloads. Start with NewClient.
 package vez
 
 import (
@@ -142,9 +141,10 @@ func trust(config *tls.Config, file string) (*tls.Config, error) {
 	return config, nil
 }
 
-// Publish publishes a message and waits until it is durable. To pass its result to Lookup or Cancel, see WithHandle.
+// Publish publishes a message and waits until it is durable. To pass its result to [Client.Lookup] or [Client.Cancel], see
+// [WithHandle].
 //
-// If the outcome is unknown, Publish returns an Error with the reason OUTCOME_UNKNOWN. After any other error, the message is
+// If the outcome is unknown, Publish returns an [Error] with the reason OUTCOME_UNKNOWN. After any other error, the message is
 // not in the queue and will not be sent, even if ctx has ended.
 func (c *Client) Publish(ctx context.Context, message Message) (published Published, err error) {
 	ctx, end := c.observe(ctx, message)
@@ -168,7 +168,7 @@ func (c *Client) publish(ctx context.Context, queue string, message *proto.NewMe
 // unless it has its own. If a message is invalid, nothing is sent.
 //
 // It returns one entry for each message, which is empty if that message has failed, and the first error. To learn the error of
-// each, use Send.
+// each, use [Client.Send].
 func (c *Client) PublishAll(ctx context.Context, messages []Message, options ...Option) (_ []Published, err error) {
 	messages = slices.Clone(messages)
 	for i := range messages {
@@ -210,8 +210,8 @@ func (c *Client) PublishAll(ctx context.Context, messages []Message, options ...
 // of a queue in the order of the calls. It blocks while 32 MiB are unanswered, and ctx limits only this wait. The message
 // is copied, so the caller may reuse its payload and headers.
 //
-// Call Close before the program ends, or messages that are still on their way are lost. If a message fails while nobody
-// waits in Result.Get, this is logged.
+// Call [Client.Close] before the program ends, or messages that are still on their way are lost. If a message fails while
+// nobody waits in [Result.Get], this is logged.
 //
 // The client sends a message again if it was certainly not accepted and a retry can help: while a cluster elects a leader,
 // a broker restarts, or a limit is reached. It also does so if the outcome is unknown, for example because a connection
@@ -316,8 +316,8 @@ func (c *Client) CancelAll(ctx context.Context, queue, tenant string) (int, erro
 	return int(cancelled.Load()), firstError(errs...)
 }
 
-// Close waits until every message that was sent has succeeded or failed, and closes the connections. Calls of Consume
-// that are still running abandon their jobs and return ErrClosed, so let them return first. Close may be called again.
+// Close waits until every message that was sent has succeeded or failed, and closes the connections. Calls of [Client.Consume]
+// that are still running abandon their jobs and return [ErrClosed], so let them return first. Close may be called again.
 func (c *Client) Close() {
 	inParallel(c.cells.all, func(_ int, cell *cell) error {
 		cell.publisher.close()

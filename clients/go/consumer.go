@@ -42,18 +42,18 @@ const (
 )
 
 // Consume calls a handler for each message of a queue until the context ends. Then it waits for the running handlers, and
-// returns nil. It returns an Error if the broker rejects the subscription, for example because the API key was revoked. If
+// returns nil. It returns an [Error] if the broker rejects the subscription, for example because the API key was revoked. If
 // the queue does not exist, it logs a warning and waits for it.
 //
 // If the handler returns nil, the message is acked. If it returns an error, panics or calls runtime.Goexit, this is a
 // failed attempt: the broker delivers the message again later, and after 20 attempts moves it to the dead-letter queue
-// QUEUE.dlq. A Verdict changes this. A message stays leased as long as its handler runs.
+// QUEUE.dlq. A [Verdict] changes this. A message stays leased as long as its handler runs.
 //
 // The concurrency is the number of handlers that run in parallel, 1 to 100,000. If they take only a few milliseconds, use
 // 10 or more, because each fetches its next message after it has finished the last one. With several cells, the
 // concurrency is divided among them, and must be at least their number.
 //
-// The context of a handler does not end with ctx, so that the handler can finish. It ends for the reasons that StopReason
+// The context of a handler does not end with ctx, so that the handler can finish. It ends for the reasons that [StopReason]
 // lists, one of which is Options.ShutdownTimeout.
 func (c *Client) Consume(ctx context.Context, queue string, concurrency int, handler Handler) error {
 	if concurrency < 1 || concurrency > concurrencyMax {

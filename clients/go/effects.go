@@ -39,9 +39,9 @@ type effects struct {
 	hasEnded bool
 }
 
-// Returning returns an untyped handler whose value is the job's result, for Client.Lookup. The broker only stores it if the message
-// has the option Keep. A result that is not JSON of at most 64 KiB is a permanent failure, because a retry would only repeat
-// the work.
+// Returning returns an untyped handler whose value is the job's result, for [Client.Lookup]. The broker only stores it if
+// the message has the option [Keep]. A result that is not JSON of at most 64 KiB is a permanent failure, because a retry
+// would only repeat the work.
 func Returning[R any](handler func(ctx context.Context, job *Job) (R, error)) HandlerFunc {
 	return func(ctx context.Context, job *Job) error {
 		value, err := handler(ctx, job)
@@ -60,7 +60,7 @@ func Returning[R any](handler func(ctx context.Context, job *Job) (R, error)) Ha
 	}
 }
 
-// WithResult is Returning for a function with a payload. Pass what it returns to JobType.Handler or JSON.
+// WithResult is [Returning] for a function with a payload. Pass what it returns to [JobType.Handler] or [JSON].
 func WithResult[T, R any](handler func(ctx context.Context, job *Job, payload T) (R, error)) func(context.Context, *Job, T) error {
 	return func(ctx context.Context, job *Job, payload T) error {
 		return Returning(func(ctx context.Context, job *Job) (R, error) { return handler(ctx, job, payload) })(ctx, job)
@@ -82,13 +82,13 @@ func (j *Job) Then(next Message) error {
 	return j.add(next.queue, message, j.own().batch, err)
 }
 
-// ThenOutsideBatch is like Then, but the job's batch does not wait for the message.
+// ThenOutsideBatch is like [Job.Then], but the job's batch does not wait for the message.
 func (j *Job) ThenOutsideBatch(next Message) error {
 	message, err := j.encode(next, Message.encodeOrdinary)
 	return j.add(next.queue, message, nil, err)
 }
 
-// Batch is like Client.Batch, but the ack publishes the follow-up and its members, as it does for Then.
+// Batch is like [Client.Batch], but the ack publishes the follow-up and its members, as it does for [Job.Then].
 func (j *Job) Batch(followUp Message, fill func(batch *Batch) error) error {
 	own := j.own()
 	message, err := j.encode(followUp, Message.encodeFollowUp)
@@ -157,9 +157,9 @@ func (j *Job) add(queue string, message *proto.NewMessage, batch *proto.BatchRef
 	return nil
 }
 
-// SetProgress reports progress for Client.Lookup and for the next attempt: at most 1,024 bytes of JSON. It returns at once.
+// SetProgress reports progress for [Client.Lookup] and for the next attempt: at most 1,024 bytes of JSON. It returns at once.
 // The client sends the latest value once a second, and when the attempt fails. The broker only stores it if the message has
-// the option Keep. An invalid value leaves the progress unchanged, and the worker logs the first such error of an attempt.
+// the option [Keep]. An invalid value leaves the progress unchanged, and the worker logs the first such error of an attempt.
 func (j *Job) SetProgress(value any) error {
 	encoded, err := toJSON("progress", value, progressBytesMax)
 	if own := j.own(); err == nil {
@@ -172,13 +172,14 @@ func (j *Job) SetProgress(value any) error {
 	return err
 }
 
-// Progress returns the last value of SetProgress, at first from an earlier attempt. It is empty if there is none.
+// Progress returns the last value of [Job.SetProgress], at first from an earlier attempt. It is empty if there is none.
 func (j *Job) Progress() json.RawMessage {
 	return json.RawMessage(j.own().lastProgress())
 }
 
-// Effects is for unit tests. It returns the messages of Then and Batch as the jobs of their handlers, the result of a handler
-// from Returning, and the error with which the attempt would fail even if the handler has returned nil.
+// Effects is for unit tests. It returns the messages of [Job.Then] and [Job.Batch] as the jobs of their handlers, the
+// result of a handler from [Returning], and the error with which the attempt would fail even if the handler has returned
+// nil.
 func (j *Job) Effects() (published []*Job, result json.RawMessage, err error) {
 	own := j.own()
 	own.mutex.Lock()

@@ -31,7 +31,7 @@ var (
 )
 
 // Error describes a call that failed, or whose outcome is unknown. The methods of a client return it as *Error, or else
-// ErrClosed or the error of a context.
+// [ErrClosed] or the error of a context.
 type Error struct {
 	// Code is the gRPC status code, such as codes.NotFound.
 	Code codes.Code
@@ -57,7 +57,7 @@ func (e *Error) Unwrap() error {
 	return e.cause
 }
 
-// Is lets errors.Is recognize ErrUniqueKeyConflict and ErrBatchClosed.
+// Is lets errors.Is recognize [ErrUniqueKeyConflict] and [ErrBatchClosed].
 func (e *Error) Is(target error) bool {
 	return target == ErrUniqueKeyConflict && e.Reason == "UNIQUE_KEY_CONFLICT" || target == ErrBatchClosed && e.Reason == "BATCH_CLOSED"
 }

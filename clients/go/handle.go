@@ -1,11 +1,11 @@
 package vez
 
-// Handle identifies a message for Client.Lookup and Client.Cancel. It is a Published, a *Batch or a Key.
+// Handle identifies a message for [Client.Lookup] and [Client.Cancel]. It is a [Published], a [*Batch] or a [Key].
 type Handle interface {
 	key() Key
 }
 
-// Key is a Handle that any process can store or construct.
+// Key is a [Handle] that any process can store or construct.
 type Key struct {
 	Queue string
 
@@ -39,7 +39,7 @@ const (
 	Replaced  PublishStatus = "replaced"  // See Replace.
 )
 
-// Published is the result of a publish, and the Handle of its message.
+// Published is the result of a publish, and the [Handle] of its message.
 type Published struct {
 	// ID of the message, a UUID.
 	ID     string

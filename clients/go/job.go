@@ -155,7 +155,7 @@ func jobOf(delivery *proto.Delivery, task *task, routing *routing) *Job {
 	}
 }
 
-// JSON decodes the payload into the value that target points to. If the payload does not fit, the error is Permanent, because
+// JSON decodes the payload into the value that target points to. If the payload does not fit, the error is [Permanent], because
 // a retry cannot help.
 func (j *Job) JSON(target any) error {
 	err := json.Unmarshal(j.Payload, target)

@@ -15,7 +15,8 @@ import (
 // JobType defines a kind of job whose payload is a T, encoded with encoding/json. Producers and workers share the definition.
 //
 // Unknown fields are ignored, and missing fields keep their zero values. To reject such payloads, give T the method
-// Validate() error, which both Message and Handler call. Its error is logged and stored, so it should not quote the payload.
+// Validate() error, which both [JobType.Message] and [JobType.Handler] call. Its error is logged and stored, so it should
+// not quote the payload.
 type JobType[T any] struct {
 	// Name has 1 to 128 bytes, without whitespace, control characters or brackets.
 	Name string
@@ -45,7 +46,8 @@ func (t JobType[T]) Message(payload T, options ...Option) Message {
 	return message
 }
 
-// Handler returns a handler for Route or Client.Consume. A job with an invalid payload becomes a dead letter without running.
+// Handler returns a handler for [Route] or [Client.Consume]. A job with an invalid payload becomes a dead letter without
+// running.
 func (t JobType[T]) Handler(handler func(ctx context.Context, job *Job, payload T) error) Handler {
 	if handler == nil {
 		return Route(nil)

@@ -22,7 +22,8 @@ const (
 	tenYears     = 3_650 * 24 * time.Hour
 )
 
-// Message is a payload with its queue and options. Create one with JobType.Message or NewMessage. It can be published repeatedly.
+// Message is a payload with its queue and options. Create one with [JobType.Message] or [NewMessage]. It can be published
+// repeatedly.
 type Message struct {
 	queue, jobType    string
 	payload           any

@@ -11,8 +11,8 @@ import (
 // Middleware runs around every handler of a client. It must call next once, which runs the remaining middleware and the handler.
 // Returning nil without this call fails the attempt. Derive the context for next from ctx, which carries the stop signal.
 //
-// Middleware may replace the handler's error, for example by a Verdict, but returning nil does not make a failed attempt succeed.
-// If another goroutine has called next, the client waits for it to return.
+// Middleware may replace the handler's error, for example by a [Verdict], but returning nil does not make a failed attempt
+// succeed. If another goroutine has called next, the client waits for it to return.
 type Middleware func(ctx context.Context, job *Job, next func(context.Context) error) error
 
 // PanicError is the error that middleware gets if the handler or inner middleware has panicked.
@@ -85,8 +85,8 @@ func isReportable(verdict *Verdict, reason StopReason, isFirst, isLast bool) boo
 	return isLast || isFirst && verdict.Kind != KindPause || verdict.Kind == KindPermanent
 }
 
-// HasKnownType returns whether the job has reached a handler of its JobType. Use only such types as labels of metrics, because
-// producers can invent any number of others.
+// HasKnownType returns whether the job has reached a handler of its [JobType]. Use only such types as labels of metrics,
+// because producers can invent any number of others.
 func (j *Job) HasKnownType() bool {
 	return j.own().hasKnownType.Load()
 }

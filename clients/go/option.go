@@ -8,7 +8,7 @@ import (
 	proto "example.com/vez/vezpb"
 )
 
-// Option is a property of a message, such as Tenant or Delay. All strings must be valid UTF-8. An invalid value makes the
+// Option is a property of a message, such as [Tenant] or [Delay]. All strings must be valid UTF-8. An invalid value makes the
 // call that publishes the message fail with the reason INVALID_ARGUMENT.
 type Option struct {
 	apply func(*draft) error
@@ -57,13 +57,14 @@ func IdempotencyKey(key string) Option {
 	return text("IdempotencyKey", key, func(m *draft) { m.IdempotencyKey = key })
 }
 
-// UniqueKey identifies unfinished work within its queue and tenant, in up to 128 bytes. While another message holds the key,
-// publishing fails with ErrUniqueKeyConflict; see OnConflict. To say what kind of job a message is, use a JobType instead.
+// UniqueKey identifies unfinished work within its queue and tenant, in up to 128 bytes. While another message holds the
+// key, publishing fails with [ErrUniqueKeyConflict]; see [OnConflict]. To say what kind of job a message is, use a
+// [JobType] instead.
 func UniqueKey(key string) Option {
 	return text("UniqueKey", key, func(m *draft) { m.UniqueKey = key })
 }
 
-// ConflictPolicy is the argument of OnConflict.
+// ConflictPolicy is the argument of [OnConflict].
 type ConflictPolicy string
 
 // Ordinary messages, schedules and batches never skip or replace one of another kind. A schedule always updates a schedule.
@@ -73,7 +74,7 @@ const (
 	Replace ConflictPolicy = "replace" // Replaces the existing message, although a running job may finish. Not for batches.
 )
 
-// OnConflict says what happens if another message holds the UniqueKey. Published.Status reports the outcome.
+// OnConflict says what happens if another message holds the [UniqueKey]. Published.Status reports the outcome.
 func OnConflict(policy ConflictPolicy) Option {
 	return Option{func(m *draft) error {
 		number, ok := proto.OnConflict_value["ON_CONFLICT_"+strings.ToUpper(string(policy))]
@@ -84,8 +85,8 @@ func OnConflict(policy ConflictPolicy) Option {
 	}}
 }
 
-// WithHandle says whether a message without a UniqueKey gets its ID as its key, for Client.Lookup and Client.Cancel. Keys cost
-// throughput, so the default is false. Keep implies true. With an IdempotencyKey, set a UniqueKey instead.
+// WithHandle says whether a message without a [UniqueKey] gets its ID as its key, for [Client.Lookup] and [Client.Cancel].
+// Keys cost throughput, so the default is false. Keep implies true. With an [IdempotencyKey], set a UniqueKey instead.
 func WithHandle(enabled bool) Option {
 	return Option{func(m *draft) error {
 		m.IdAsKey = enabled
@@ -106,7 +107,7 @@ func Type(name string) Option {
 // Delay postpones the delivery by up to ten years. A negative delay counts as 0. By default, the queue decides.
 //
 // A positive delay below a millisecond, such as the bare number 5, is treated as a missing unit and is an error. So pass
-// a computed delay through Truncate(time.Millisecond), or use At.
+// a computed delay through Truncate(time.Millisecond), or use [At].
 func Delay(delay time.Duration) Option {
 	return Option{func(m *draft) error {
 		m.DelayMs = pointer(millis(max(delay, 0)))
@@ -136,12 +137,12 @@ func MaxDelay(delay time.Duration) Option {
 }
 
 // Lane puts the message into a lane of its tenant, in up to 128 bytes. Lanes take turns, and have the limits Settings.PerLane.
-// The messages of Job.Then and Job.Batch inherit the job's lane by default; an empty lane means none.
+// The messages of [Job.Then] and [Job.Batch] inherit the job's lane by default; an empty lane means none.
 func Lane(lane string) Option {
 	return text("Lane", lane, func(m *draft) { m.Lane = &lane })
 }
 
-// Keep sets how long Client.Lookup returns the outcome and the result after the job has ended, up to 7 days. Progress
+// Keep sets how long [Client.Lookup] returns the outcome and the result after the job has ended, up to 7 days. Progress
 // also requires it. It implies WithHandle(true).
 func Keep(keep time.Duration) Option {
 	return Option{func(m *draft) error {
@@ -152,7 +153,7 @@ func Keep(keep time.Duration) Option {
 	}}
 }
 
-// Every makes the message a schedule with an interval of at least a second. A schedule needs a UniqueKey.
+// Every makes the message a schedule with an interval of at least a second. A schedule needs a [UniqueKey].
 func Every(interval time.Duration) Option {
 	return Option{func(m *draft) error {
 		return firstError(checkSecond("Every", interval), setRepeat(m, &proto.Repeat{EveryMs: millis(interval)}))
@@ -160,7 +161,7 @@ func Every(interval time.Duration) Option {
 }
 
 // Cron makes the message a schedule with a cron expression of five fields, in a time zone such as "Europe/Berlin". An empty
-// zone is UTC. A schedule needs a UniqueKey.
+// zone is UTC. A schedule needs a [UniqueKey].
 func Cron(expression, zone string) Option {
 	return Option{func(m *draft) error {
 		repeat := &proto.Repeat{Cron: expression, Zone: zone}

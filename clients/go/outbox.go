@@ -18,12 +18,12 @@ type OutboxRow struct {
 	Payload, Options []byte
 }
 
-// OutboxRow validates the message, and returns its row for the outbox. To continue a trace, use Client.OutboxRow.
+// OutboxRow validates the message, and returns its row for the outbox. To continue a trace, use [Client.OutboxRow].
 func (m Message) OutboxRow() (OutboxRow, error) {
 	return m.outboxRow(nil)
 }
 
-// OutboxRow is like Message.OutboxRow, but adds the client's headers for this context. It does not contact the broker.
+// OutboxRow is like [Message.OutboxRow], but adds the client's headers for this context. It does not contact the broker.
 func (c *Client) OutboxRow(ctx context.Context, message Message) (OutboxRow, error) {
 	return message.outboxRow(c.injector(ctx))
 }

@@ -14,7 +14,7 @@ const (
 	unknownTypesMax   = 1_000
 )
 
-// Handler processes jobs. Create one with JobType.Handler, Route, JSON, Returning or HandlerFunc.
+// Handler processes jobs. Create one with [JobType.Handler], [Route], [JSON], [Returning] or [HandlerFunc].
 type Handler interface {
 	// Handle processes a job. Returning nil acks the message. An error is a failed attempt, unless it is or wraps a Verdict.
 	// The context ends when the handler should stop; see StopReason.
@@ -24,7 +24,7 @@ type Handler interface {
 	types() (map[string]string, error)
 }
 
-// HandlerFunc is an untyped Handler, which accepts every job.
+// HandlerFunc is an untyped [Handler], which accepts every job.
 type HandlerFunc func(ctx context.Context, job *Job) error
 
 // Handle calls f.
@@ -40,7 +40,7 @@ func (f HandlerFunc) types() (map[string]string, error) {
 }
 
 // Route returns a handler that passes each job to the handler of its type. An untyped handler is the fallback for all other jobs.
-// Client.Consume rejects a route that is empty, or has two handlers for one type or two fallbacks.
+// [Client.Consume] rejects a route that is empty, or has two handlers for one type or two fallbacks.
 //
 // Without a fallback, a job without a type fails. A job of an unknown type is logged and snoozed for 10 seconds, so that a rolling
 // deployment costs no attempts. Once the worker has seen that type for 15 minutes, such jobs fail too.

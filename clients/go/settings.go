@@ -12,7 +12,7 @@ import (
 )
 
 // Settings are the settings of a queue. A field with its zero value is not declared, so its default applies. Fields for
-// which zero is meaningful are pointers: set them with Int, Float, Bool, String or Duration.
+// which zero is meaningful are pointers: set them with [Int], [Float], [Bool], [String] or [Duration].
 type Settings struct {
 	// PerTenant contains the limits of each tenant that has none of its own. Unlimited by default.
 	PerTenant Limits
@@ -131,9 +131,9 @@ func Duration(value time.Duration) *time.Duration { return &value }
 // DeclareQueue creates a queue and its dead-letter queue if they are missing, and declares the queue's settings. Any number
 // of processes may call it at each start. It requires admin permission for the queue.
 //
-// A declaration replaces the previous one, so a setting that it omits returns to its default. Empty Settings only create
+// A declaration replaces the previous one, so a setting that it omits returns to its default. Empty [Settings] only create
 // the queue: use them in services that do not own it. An operator's overrides take precedence, and are logged. If a value is
-// invalid, nothing changes, and the Error has the reason INVALID_ARGUMENT.
+// invalid, nothing changes, and the [Error] has the reason INVALID_ARGUMENT.
 func (c *Client) DeclareQueue(ctx context.Context, queue string, settings Settings) error {
 	var check settingsCheck
 	encoded := &proto.Settings{
@@ -176,8 +176,8 @@ func (c *Client) DeclareQueue(ctx context.Context, queue string, settings Settin
 	return c.declare(ctx, &proto.Target{Queue: queue}, encoded, check.err)
 }
 
-// DeclareTenant declares the settings of one tenant of a queue, as DeclareQueue does for the queue. Empty settings remove
-// the declaration. Tenants need no declaration unless they differ from the others.
+// DeclareTenant declares the settings of one tenant of a queue, as [Client.DeclareQueue] does for the queue. Empty
+// settings remove the declaration. Tenants need no declaration unless they differ from the others.
 func (c *Client) DeclareTenant(ctx context.Context, queue, tenant string, settings TenantSettings) error {
 	var check settingsCheck
 	encoded := &proto.Settings{
@@ -192,7 +192,7 @@ func (c *Client) DeclareTenant(ctx context.Context, queue, tenant string, settin
 }
 
 // DeclareLimit declares a shared limit such as "llm:tokens", or each limit with a prefix such as "customer:*", as
-// DeclareQueue does for a queue. Empty settings remove the declaration. It requires admin permission for all queues.
+// [Client.DeclareQueue] does for a queue. Empty settings remove the declaration. It requires admin permission for all queues.
 func (c *Client) DeclareLimit(ctx context.Context, name string, settings LimitSettings) error {
 	var check settingsCheck
 	encoded := &proto.Settings{

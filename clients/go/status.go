@@ -39,7 +39,7 @@ type Counts struct {
 	AllSucceeded bool
 }
 
-// Status is the result of Client.Lookup.
+// Status is the result of [Client.Lookup].
 type Status struct {
 	State State
 

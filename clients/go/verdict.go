@@ -28,8 +28,8 @@ const (
 	KindPause      VerdictKind = "pause"
 )
 
-// Verdict is an error that says what a failure means. Create one with RetryAfter, Snooze, Permanent or Pause, and return it
-// from a handler, wrapped or not. The queue's on_failure script does not run then.
+// Verdict is an error that says what a failure means. Create one with [RetryAfter], [Snooze], [Permanent] or [Pause], and
+// return it from a handler, wrapped or not. The queue's on_failure script does not run then.
 //
 // A negative duration counts as 0. One of more than 7 days is logged, and counts as 7 days. A positive one below a
 // millisecond, such as the bare number 60, is treated as a missing unit, and makes the failure an ordinary one.
@@ -54,7 +54,7 @@ func RetryAfter(delay time.Duration) error {
 	return timed(Verdict{Kind: KindRetryAfter, Duration: delay})
 }
 
-// RetryAfterHeader is RetryAfter for the value of the HTTP header Retry-After: seconds or a date. The delay is a minimum: the
+// RetryAfterHeader is [RetryAfter] for the value of the HTTP header Retry-After: seconds or a date. The delay is a minimum: the
 // queue's backoff applies if it is longer. If the value is empty or invalid, it returns an ordinary error, so that the job is
 // retried with the backoff.
 func RetryAfterHeader(header string) error {
@@ -66,7 +66,7 @@ func Snooze(delay time.Duration) error {
 	return timed(Verdict{Kind: KindSnooze, Duration: delay})
 }
 
-// SnoozeHeader is Snooze for the value of the HTTP header Retry-After. See RetryAfterHeader.
+// SnoozeHeader is [Snooze] for the value of the HTTP header Retry-After. See [RetryAfterHeader].
 func SnoozeHeader(header string) error {
 	return fromHeader(Verdict{Kind: KindSnooze}, header)
 }
@@ -82,7 +82,7 @@ func Pause(duration time.Duration, limit string) error {
 	return timed(Verdict{Kind: KindPause, Duration: duration, Limit: limit})
 }
 
-// PauseHeader is Pause for the value of the HTTP header Retry-After. See RetryAfterHeader.
+// PauseHeader is [Pause] for the value of the HTTP header Retry-After. See [RetryAfterHeader].
 func PauseHeader(header, limit string) error {
 	return fromHeader(Verdict{Kind: KindPause, Limit: limit, IsMinimum: true}, header)
 }
@@ -116,7 +116,7 @@ func (v *Verdict) Error() string {
 	return fmt.Sprintf("%s: %s", v.Kind, v.Duration)
 }
 
-// Unwrap returns the error of Permanent, otherwise nil.
+// Unwrap returns the error of [Permanent], otherwise nil.
 func (v *Verdict) Unwrap() error {
 	return v.Err
 }
