@@ -24,6 +24,7 @@ PAGES = SITE / "target" / "pages"
 LANGUAGES = {"python": "Python", "ts": "Node.js", "js": "Node.js", "go": "Go", "java": "Java"}
 # site/build generates these references.
 CLIENT_APIS = {"Python API": "python", "Node.js API": "node", "Java API": "java"}
+COMMANDS = PAGES / "reference" / "commands.md"
 IMAGES = {".png", ".svg"}
 LINK = re.compile(r"(?<=\]\()(?![a-z]+:|#)([^)#\s]+)")
 COMMONMARK = MarkdownIt("commonmark").enable("table")
@@ -57,6 +58,8 @@ def navigation() -> tuple[list, list[Path]]:
                 listed.append(resolve(CONTENTS, target))
                 text = " ".join(text.split())
                 entries.append({text[0].upper() + text[1:]: str(address(listed[-1]).relative_to(PAGES))})
+                if listed[-1] == DOCS / "reference" / "cli.md":
+                    entries.append({"All options of the commands": str(COMMANDS.relative_to(PAGES))})
             section = re.match(r"\*\*(.+?):?\*\*", item)
             tab += [{section[1]: entries}] if section else entries
         if title.startswith("Clients"):
@@ -145,14 +148,22 @@ def convert(source: Path, searchable: bool) -> list[Path]:
         lines[first:end] = [LINK.sub(relink, line) for line in lines[first:end]]
     text = with_tabs(with_strict_lists("\n".join(lines)))
     if "```mermaid" in text:
-        # The theme would load Mermaid from a CDN. Unlike links, this address is relative to the page's URL.
-        depth = len(address(source).relative_to(PAGES).parts) - (address(source).name == "index.md")
-        text += f'\n<script src="{"../" * depth}mermaid.tiny.js"></script>\n'
+        # Without this script, the theme would load Mermaid from a CDN.
+        text += f'\n<script src="{relative(PAGES / "mermaid.tiny.js")}"></script>\n'
     settings = {"search": {"exclude": not searchable}}
     if source == ROOT / "README.md":
         settings["hide"] = ["navigation"]
     write(address(source), f"---\n{json.dumps(settings)}\n---\n{text}".encode())
     return linked
+
+
+def write_commands() -> None:
+    """Turns the output of "vez help --all" into a page with a section for each command."""
+    text = "# All options of the commands\n\nThe output of `vez help --all`. Most commands also accept the options of `vez`.\n"
+    for usage in re.split(r"(?m)^(?=Usage: vez)", (SITE / "target" / "help.txt").read_text())[1:]:
+        name = re.match(r"Usage: (vez( [a-z][a-z-]*)*)", usage)[1]
+        text += f"\n## {name}\n\n```text\n{usage.strip()}\n```\n"
+    write(COMMANDS, text.encode())
 
 
 def write(file: Path, content: bytes) -> None:
@@ -168,6 +179,7 @@ def convert_all() -> list[Path]:
     for source in sources:  # Grows while it is read.
         linked = convert(source, searchable=source in listed and source.name != "CHANGELOG.md" and source != CONTENTS)
         sources += [file for file in dict.fromkeys(linked) if file not in sources]
+    write_commands()
     nav = json.dumps(tabs).replace('": ', '" = ')
     config = (SITE / "zensical.toml").read_text().replace("[project]\n", f"[project]\nnav = {nav}\n")
     write(PAGES.parent / "zensical.toml", config.encode())

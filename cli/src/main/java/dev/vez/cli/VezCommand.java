@@ -80,7 +80,8 @@ import picocli.CommandLine.Spec;
       "  vez consume orders --count 1",
       "  vez tenant set orders acme --weight 5",
       "",
-      "\"vez help COMMAND\" or \"vez COMMAND --help\" shows the options of a command."
+      "\"vez help COMMAND\" or \"vez COMMAND --help\" shows the options of a command.",
+      "\"vez help --all\" shows those of all commands."
     })
 public final class VezCommand implements Runnable {
 
@@ -161,6 +162,10 @@ public final class VezCommand implements Runnable {
    */
   static int run(
       Map<String, String> environment, PrintWriter out, PrintWriter err, String... args) {
+    if (List.of(args).equals(List.of("help", "--all"))) {
+      FullHelp.print(out);
+      return 0;
+    }
     String[] words = withOptionsForWords(args);
     if (words.length > 0 && !words[0].startsWith("-") && commandOf(words[0]).isEmpty()) {
       // picocli would otherwise skip this word and report an error about a later one.

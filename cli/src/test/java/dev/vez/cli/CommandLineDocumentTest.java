@@ -99,6 +99,19 @@ final class CommandLineDocumentTest {
   }
 
   @Test
+  void shouldShowEveryCommandInTheFullHelpAndTheSharedOptionsOnce() {
+    String help = Invocation.of("help", "--all").out();
+
+    assertThat(commands())
+        .allSatisfy(
+            each -> assertThat(help).contains("\nUsage: " + each.getCommandSpec().qualifiedName()));
+    assertThat(help)
+        .contains("--older-than=DURATION")
+        .containsOnlyOnce("Show this help.")
+        .containsOnlyOnce("File that contains the API key.");
+  }
+
+  @Test
   void shouldTellExitCodesAndTheDefaultAddressInTheHelp() {
     assertThat(Invocation.of("--help").out())
         .containsSubsequence("Exit codes:", "0 ", "1 ", "2 ")
