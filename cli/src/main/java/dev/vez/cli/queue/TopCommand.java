@@ -35,8 +35,9 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "top",
     description = {
-      "Shows all queues, listing problem queues first. With QUEUE, shows its rates, which tenants",
-      "have waited longest and why, and who is using the workers.",
+      "Shows all queues, listing problem queues first.",
+      "With QUEUE, shows its rates, which tenants have waited longest and why, and who is using"
+          + " the workers.",
       "Refreshes every second until Ctrl-C."
     },
     footer = {"", "Examples:", "  vez top", "  vez top orders --once"})
