@@ -23,7 +23,7 @@ PAGES = SITE / "target" / "pages"
 
 LANGUAGES = {"python": "Python", "ts": "Node.js", "js": "Node.js", "go": "Go", "java": "Java"}
 # site/build generates these references.
-CLIENT_APIS = {"Python API": "python", "Node.js API": "node", "Java API": "java"}
+CLIENT_APIS = {"Python API": "python/vez", "Node.js API": "node/modules/index", "Java API": "java/index"}
 COMMANDS = PAGES / "reference" / "commands.md"
 IMAGES = {".png", ".svg"}
 LINK = re.compile(r"(?<=\]\()(?![a-z]+:|#)([^)#\s]+)")
@@ -63,7 +63,7 @@ def navigation() -> tuple[list, list[Path]]:
             section = re.match(r"\*\*(.+?):?\*\*", item)
             tab += [{section[1]: entries}] if section else entries
         if title.startswith("Clients"):
-            tab.append({"Reference": [{name: f"api/{folder}/index.html"} for name, folder in CLIENT_APIS.items()]})
+            tab.append({"Reference": [{name: f"api/{page}.html"} for name, page in CLIENT_APIS.items()]})
         tabs.append({title.splitlines()[0]: tab})
     unlisted = [page for page in sorted(DOCS.rglob("*.md")) if page not in listed and page.parent not in listed]
     if unlisted:
@@ -122,6 +122,10 @@ def markdown(source: Path) -> str:
         files = subprocess.check_output(["git", "ls-files"], cwd=source, text=True).splitlines()
         titles = [(source / f).read_text().split("\n")[0][2:] if f.endswith(".md") else f for f in files]
         return f"# {name}\n\n" + "".join(f"* [{title}]({file})\n" for title, file in zip(titles, files))
+    if source == DOCS / "operations" / "errors.md":
+        # The search ranks headings first, so each row of the tables becomes a section.
+        text = re.sub(r"(?m)^\| reason \|.*\n.*\n", "", source.read_text())
+        return re.sub(r"(?m)^\| (.+?) \| (.+) \|$", r"### \1\n\n\2\n", text)
     if source.suffix == ".md":
         return source.read_text()
     language = {".mjs": "js", ".tf": "hcl"}.get(source.suffix, source.suffix[1:] or "text")
