@@ -99,7 +99,6 @@
     <assertj.version>3.27.7</assertj.version>
     <axe-core.version>4.11.3</axe-core.version>
     <awssdk.version>2.59.7</awssdk.version>
-    <cron-utils.version>9.2.1</cron-utils.version>
     <dagger.version>2.60.1</dagger.version>
     <errorprone.version>2.52.0</errorprone.version>
     <grpc.version>1.85.1</grpc.version>
@@ -380,11 +379,6 @@
         <groupId>info.picocli</groupId>
         <artifactId>picocli</artifactId>
         <version>${picocli.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>com.cronutils</groupId>
-        <artifactId>cron-utils</artifactId>
-        <version>${cron-utils.version}</version>
       </dependency>
       <dependency>
         <groupId>org.postgresql</groupId>
@@ -1140,8 +1134,8 @@
                   </path>
                 </annotationProcessorPaths>
                 <compilerArgs combine.children="append">
-                  <!-- processing: processors never claim every annotation in sight. path: the manifest of cron-utils
-                       names jars that are not next to it. -->
+                  <!-- processing: processors never claim every annotation in sight. path: the manifest of a library
+                       may name jars that are not next to it. -->
                   <arg>-Xlint:all,-processing,-path</arg>
                   <arg>-XDcompilePolicy=simple</arg>
                   <arg>--should-stop=ifError=FLOW</arg>

@@ -85,7 +85,7 @@ class ArchiveIT {
     assertThat(home().resolve("THIRD-PARTY.txt"))
         .content()
         .contains("org.rocksdb:rocksdbjni")
-        .contains("com.cronutils:cron-utils")
+        .contains("org.tomlj:tomlj")
         .contains("org.postgresql:postgresql")
         .doesNotContain("Unknown license");
     assertThat(home().resolve("sbom.cdx.json")).content().contains("pkg:maven/io.grpc/");

@@ -84,7 +84,7 @@ class UnixCronParserTest {
     assertThatIllegalArgumentException().isThrownBy(() -> parser.parse(expression).after(NOW));
   }
 
-  /** The library has had faults in rare combinations, so this compares it with a plain search. */
+  /** Compares the bit sets with a plain search. */
   @Test
   void shouldAgreeWithSearchOfTheCalendar() {
     Random random = new Random(1);

@@ -12,11 +12,11 @@ import java.time.Instant;
 import java.time.LocalDateTime;
 import java.time.ZoneId;
 import java.time.ZoneOffset;
+import java.time.temporal.ChronoUnit;
 import java.time.zone.ZoneOffsetTransition;
 import java.time.zone.ZoneRules;
 import java.util.Locale;
-import java.util.Map;
-import java.util.concurrent.ConcurrentHashMap;
+import java.util.regex.Pattern;
 
 /**
  * Computes the next time of a schedule, with the rules for daylight saving time. A local time that
@@ -26,15 +26,9 @@ import java.util.concurrent.ConcurrentHashMap;
 final class ScheduleTimes {
 
   private static final int FIELDS = 5;
-  private static final int CACHED_MAX = 1_024;
-  private static final long MINUTE_MILLIS = 60_000;
-
-  private record Question(Recurrence rule, long minute) {}
+  private static final Pattern SPACES = Pattern.compile("\\s+");
 
   private final CronParser parser;
-
-  /** Many schedules have the same rule, and so are due in the same minute. */
-  private final Map<Question, Result<Long>> cache = new ConcurrentHashMap<>();
 
   ScheduleTimes(CronParser parser) {
     this.parser = parser;
@@ -58,7 +52,7 @@ final class ScheduleTimes {
   private static Recurrence normalized(Recurrence rule) {
     return new Recurrence(
         rule.everyMillis(),
-        rule.cron().strip().replaceAll("\\s+", " ").toUpperCase(Locale.ROOT),
+        SPACES.matcher(rule.cron().strip()).replaceAll(" ").toUpperCase(Locale.ROOT),
         rule.zone().equals("UTC") ? "" : rule.zone());
   }
 
@@ -70,15 +64,6 @@ final class ScheduleTimes {
     if (rule.isInterval()) {
       return Result.accepted(afterMillis + rule.everyMillis());
     }
-    if (cache.size() >= CACHED_MAX) {
-      cache.clear();
-    }
-    return cache.computeIfAbsent(
-        new Question(rule, Math.floorDiv(afterMillis, MINUTE_MILLIS)), this::answer);
-  }
-
-  private Result<Long> answer(Question question) {
-    Recurrence rule = question.rule();
     ZoneRules zone;
     try {
       zone = (rule.zone().isEmpty() ? ZoneOffset.UTC : ZoneId.of(rule.zone())).getRules();
@@ -92,7 +77,7 @@ final class ScheduleTimes {
       if (fields.length != FIELDS) {
         throw new IllegalArgumentException("found " + fields.length + " fields");
       }
-      Instant after = Instant.ofEpochMilli(question.minute() * MINUTE_MILLIS);
+      Instant after = Instant.ofEpochMilli(afterMillis).truncatedTo(ChronoUnit.MINUTES);
       return Result.accepted(
           next(parser.parse(rule.cron()), fields[1].equals("*"), zone, after).toEpochMilli());
     } catch (IllegalArgumentException problem) {
