@@ -128,7 +128,8 @@ public record SettingsRecord(
   }
 
   /**
-   * Returns what remains when its queue is deleted: the overrides that {@code SetConfig} can set.
+   * Returns what remains when its queue is deleted: the overrides that {@code SetConfig} can set,
+   * and those that the queue's admin must not undo.
    *
    * @param isOfClient whether the queue belonged to a client. Then the overrides that the client
    *     can set are removed too, because the client could otherwise fill the configuration
@@ -136,7 +137,7 @@ public record SettingsRecord(
   public SettingsRecord afterDeletion(boolean isOfClient) {
     Settings kept =
         overridden.values.only(
-            each -> each.configKey(target) != null && (each.requiresGlobalAdmin() || !isOfClient));
+            each -> each.requiresGlobalAdmin() || (each.configKey(target) != null && !isOfClient));
     List<String> keys = keysOf(kept.present().stream());
     return new SettingsRecord(
         target,

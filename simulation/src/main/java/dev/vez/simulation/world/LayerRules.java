@@ -73,7 +73,10 @@ final class LayerRules {
         (target, layers) ->
             target.queue().equals(queue)
                 ? new Layers(
-                    Settings.NONE, layers.overridden().only(each -> each.configKey(target) != null))
+                    Settings.NONE,
+                    layers
+                        .overridden()
+                        .only(each -> each.configKey(target) != null || each.requiresGlobalAdmin()))
                 : layers);
   }
 
