@@ -14,6 +14,7 @@ public final class FakeCaller implements Caller {
 
   public volatile Permissions permissions = Permissions.SUPERADMIN;
   public volatile @Nullable Rejection refusal;
+  public volatile String tenant = "";
   private final String keyId;
   private final String clientId;
 
@@ -40,6 +41,11 @@ public final class FakeCaller implements Caller {
   @Override
   public String clientId() {
     return clientId;
+  }
+
+  @Override
+  public String tenant() {
+    return tenant;
   }
 
   @Override

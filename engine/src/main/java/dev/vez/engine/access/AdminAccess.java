@@ -83,7 +83,7 @@ final class AdminAccess {
       Caller caller,
       Function<Permissions, @Nullable Rejection> check,
       Supplier<CompletionStage<Result<T>>> call) {
-    String client = caller.clientId();
+    String client = caller.shareId();
     if (client.isEmpty()) {
       return lasting(caller, check, call);
     }

@@ -1,6 +1,7 @@
 package dev.vez.ports.api;
 
 import dev.vez.domain.access.Permissions;
+import dev.vez.ports.limit.FairQuota;
 import dev.vez.ports.result.Rejection;
 import org.jspecify.annotations.Nullable;
 
@@ -24,6 +25,17 @@ public interface Caller {
    */
   default String clientId() {
     return keyId();
+  }
+
+  /**
+   * Like {@link #clientId}, but a bound key that a queue admin has created is a {@linkplain
+   * FairQuota#partOf part} of that client, so that it cannot use up what the admin's other keys
+   * need.
+   */
+  default String shareId() {
+    return tenant().isEmpty() || clientId().equals(keyId())
+        ? clientId()
+        : FairQuota.partOf(clientId(), keyId());
   }
 
   /** The only tenant whose messages the caller may publish and cancel; empty for any. */

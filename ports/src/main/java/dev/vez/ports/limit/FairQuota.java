@@ -15,6 +15,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A large request may exceed the share of its client, because it could never be accepted
  * otherwise. So all clients together can exceed the limit, but by less than a factor of two.
+ *
+ * <p>A client may consist of {@linkplain #partOf parts}. They divide the client's share by the same
+ * rule, so a part cannot exhaust that share, and the client gains nothing by having many parts.
  * Thread-safe.
  *
  * @param <C> identifies a client
@@ -26,13 +29,16 @@ public final class FairQuota<C> {
   /** Number of waiting clients that are considered when something is released. */
   private static final int EXAMINED_MAX = 100;
 
+  /** Occurs in no key ID and no address. */
+  private static final String PART = " part ";
+
   private final String name;
   private final String unit;
   private final long max;
   private final long equalShare;
 
   // The fields below are guarded by this object.
-  private final Map<C, Long> usedBy = new HashMap<>();
+  private final Map<Object, Long> usedBy = new HashMap<>();
 
   /** Tasks with the amounts that they wait for. The client whose turn is next comes first. */
   private final SequencedMap<C, SequencedMap<Runnable, Long>> waiting = new LinkedHashMap<>();
@@ -52,6 +58,17 @@ public final class FairQuota<C> {
     this.equalShare = max / clientsMax;
   }
 
+  /** Returns the name of a part of a client. */
+  public static String partOf(String client, String part) {
+    return client + PART + part;
+  }
+
+  private static @Nullable String wholeOf(Object client) {
+    return client instanceof String text && text.contains(PART)
+        ? text.substring(0, text.indexOf(PART))
+        : null;
+  }
+
   /** Charges a client. Returns false, and charges nothing, if its share is used up. */
   public synchronized boolean take(C client, long amount) {
     if (!hasRoom(client, amount)) {
@@ -69,6 +86,11 @@ public final class FairQuota<C> {
   /** Whether a client can be charged an amount. With 0, whether it has not exceeded its share. */
   public synchronized boolean hasRoom(C client, long amount) {
     long ofClient = usedBy.getOrDefault(client, 0L);
+    String whole = wholeOf(client);
+    if (whole != null) {
+      // The part counts twice, so it leaves as much of the whole's share as it uses.
+      ofClient += usedBy.getOrDefault(whole, 0L);
+    }
     return ofClient + amount <= equalShare || ofClient < max - used;
   }
 
@@ -86,6 +108,14 @@ public final class FairQuota<C> {
 
   private void add(C client, long amount) {
     used += amount;
+    addTo(client, amount);
+    String whole = wholeOf(client);
+    if (whole != null) {
+      addTo(whole, amount);
+    }
+  }
+
+  private void addTo(Object client, long amount) {
     long ofClient = usedBy.getOrDefault(client, 0L) + amount;
     if (ofClient == 0) {
       usedBy.remove(client);

@@ -32,6 +32,20 @@ class FairQuotaTest {
   }
 
   @Test
+  void shouldDivideTheShareOfAClientAmongItsParts() {
+    long first = takeAll(FairQuota.partOf("a", "0"));
+    long others = 0;
+    for (int i = 1; i < 100; i++) {
+      others += takeAll(FairQuota.partOf("a", Integer.toString(i)));
+    }
+
+    assertThat(first).isEqualTo(334);
+    assertThat(first + others).isEqualTo(500);
+    limit.release(FairQuota.partOf("a", "0"), first);
+    assertThat(takeAll("a")).isEqualTo(first);
+  }
+
+  @Test
   void shouldGiveAgainWhatIsReleased() {
     long taken = takeAll("a");
     limit.release("a", taken);

@@ -51,7 +51,7 @@ public record CallOrigin(long connection, Caller caller, RelayedCaller identity)
 
   /** The client whose quotas this call uses: its API key or, without one, its connection. */
   public String client() {
-    return caller.clientId().isEmpty() ? "connection " + connection : caller.clientId();
+    return caller.clientId().isEmpty() ? "connection " + connection : caller.shareId();
   }
 
   /** Returns the attributes of a call, with its origin. */

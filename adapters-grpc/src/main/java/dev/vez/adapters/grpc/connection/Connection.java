@@ -77,7 +77,7 @@ final class Connection {
    */
   synchronized boolean callStarted(CallOrigin origin) {
     if (openCalls == 0) {
-      String clientId = origin.caller().clientId();
+      String clientId = origin.caller().shareId();
       owner = clientId.isEmpty() ? address : clientId;
       if (!inUse.take(owner, 1)) {
         return false;

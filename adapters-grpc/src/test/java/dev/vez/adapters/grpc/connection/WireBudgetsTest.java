@@ -88,6 +88,21 @@ class WireBudgetsTest {
   }
 
   @Test
+  void shouldLeaveCallsToOtherKeysOfTheAdminThatHasCreatedABoundKey() {
+    FakeCaller bound = new FakeCaller("3", "1");
+    bound.tenant = "acme";
+    server.access.callers.put("bound", bound);
+    server.access.callers.put("admin", new FakeCaller("1"));
+    consume(20, "bound");
+    Eventually.until("all calls are answered", () -> attached.get() + failures.size() == 20);
+    assertThat(attached).hasValue(11);
+
+    consume(6, "admin");
+    Eventually.until("all calls are answered", () -> attached.get() + failures.size() == 26);
+    assertThat(attached).hasValue(16);
+  }
+
+  @Test
   void shouldLeaveConnectionsToOtherClients() {
     server.access.callers.put("greedy", new FakeCaller("1"));
     server.access.callers.put("modest", new FakeCaller("2"));

@@ -59,6 +59,7 @@ public final class Broker {
     var _ =
         ClientCalls.blockingUnaryCall(
             channelOf(request, apiKey), method, options, Empty.getDefaultInstance());
+    RequestReader.identify(request, apiKey);
   }
 
   /**

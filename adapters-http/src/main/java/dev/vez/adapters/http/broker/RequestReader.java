@@ -41,6 +41,8 @@ public final class RequestReader {
    */
   private static final int TOKENS_MAX = 100_000;
 
+  private static final String CLIENT = "dev.vez.client";
+
   private final int bytesMax;
   private final FairQuota<String> memory;
 
@@ -55,6 +57,20 @@ public final class RequestReader {
         new FairQuota<>("memory.request_bytes", "bytes for requests", memoryBytesMax, clientsMax);
   }
 
+  /** Lets the API keys of an address, such as that of a proxy, divide the address's share. */
+  static void identify(Request request, String apiKey) {
+    if (!apiKey.isEmpty()) {
+      String key = Integer.toHexString(apiKey.hashCode());
+      request.setAttribute(CLIENT, FairQuota.partOf(Request.getRemoteAddr(request), key));
+    }
+  }
+
+  private static String clientOf(Request request) {
+    return request.getAttribute(CLIENT) instanceof String client
+        ? client
+        : Request.getRemoteAddr(request);
+  }
+
   /**
    * Reads a body.
    *
@@ -64,7 +80,7 @@ public final class RequestReader {
    * @throws HttpException.RuntimeException if it sends nothing for too long
    */
   public String read(Request request) throws IOException {
-    String client = Request.getRemoteAddr(request);
+    String client = clientOf(request);
     AtomicLong charged = new AtomicLong();
     Request.addCompletionListener(request, _ -> memory.release(client, charged.get()));
     InputStream input = Content.Source.asInputStream(request);
@@ -118,12 +134,12 @@ public final class RequestReader {
    *     share of the memory
    */
   public void charge(Request request, int bytes) {
-    charge(request, Request.getRemoteAddr(request), bytes);
+    charge(request, clientOf(request), bytes);
   }
 
   /**
    * Like {@link #charge(Request, int)}, but charges the memory quota named {@code client} instead
-   * of the quota of the request's remote address.
+   * of the quota of the request's client.
    */
   public void charge(Request request, String client, int bytes) {
     long copies = (long) COPIES * bytes;
