@@ -7,7 +7,7 @@ public final class DataFormat {
    * Changes whenever the format does. A node refuses to start on a data folder with a different
    * format, because it would mistake the data for corrupt.
    */
-  public static final String ID = "66acc5d8";
+  public static final String ID = "962f82d1";
 
   private DataFormat() {}
 }

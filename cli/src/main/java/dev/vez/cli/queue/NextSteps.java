@@ -40,7 +40,7 @@ final class NextSteps {
       case PROBLEM_KIND_SCHEDULE_OVERDUE ->
           List.of(
               "Cause:  vez queue inspect " + word(queue),
-              "Repair: fix the on_enqueue script, or free disk space");
+              "Repair: fix the on_enqueue script, free disk space, or redrive or purge the tenant's dead letters");
       case PROBLEM_KIND_LONG_RUNNING ->
           List.of(peek + " --state running", "Repair: vez stop " + word(queue) + " MESSAGE_ID");
       case PROBLEM_KIND_NO_DEAD_LETTER_QUEUE ->

@@ -216,6 +216,7 @@ public final class CommandCodec {
         if (c.retry() != null) {
           out.message(6, c.retry(), CommandCodec::write);
         }
+        out.flag(8, c.isBound());
       }
       case AckMessages c -> {
         write(c.messages(), start(ACK_MESSAGES, c.queue(), out));
@@ -370,7 +371,8 @@ public final class CommandCodec {
               queue(in),
               in.messages(4, message -> readMessage(message, payloads)),
               in.number(5, PublishMessages.UNLIMITED),
-              in.optionalMessage(6, CommandCodec::readRetry));
+              in.optionalMessage(6, CommandCodec::readRetry),
+              in.flag(8));
       case ACK_MESSAGES ->
           new AckMessages(queue(in), leased(in), in.messages(5, CommandCodec::readReport));
       case NACK_MESSAGE ->

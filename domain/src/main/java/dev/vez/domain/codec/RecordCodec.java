@@ -27,6 +27,7 @@ import dev.vez.domain.record.DeclaredSchedulesRecord;
 import dev.vez.domain.record.DelayedMessageRecord;
 import dev.vez.domain.record.DigestRecord;
 import dev.vez.domain.record.DirectoryRecord;
+import dev.vez.domain.record.ExpiringCount;
 import dev.vez.domain.record.FailureHistoryRecord;
 import dev.vez.domain.record.FenceRecord;
 import dev.vez.domain.record.FlowLimits;
@@ -507,6 +508,11 @@ public final class RecordCodec {
     out.number(6, limits.tokensMicros()).number(7, limits.remainder());
     out.number(8, limits.refilledAtMicros()).number(9, limits.keptUntilMicros());
     out.number(10, limits.requestedUntilMicros());
+    for (ExpiringCount.Bucket bucket : limits.dedupKeys().buckets()) {
+      int start = out.begin(12);
+      out.number(1, bucket.untilMicros()).number(2, bucket.count()).endElement(start);
+    }
+    out.flag(14, limits.hasBoundSchedules());
   }
 
   private static FlowLimits readFlowLimits(FieldReader in) {
@@ -520,7 +526,10 @@ public final class RecordCodec {
         in.integer(7),
         in.number(8),
         in.number(9),
-        in.number(10));
+        in.number(10),
+        new ExpiringCount(
+            in.messages(12, each -> new ExpiringCount.Bucket(each.number(1), each.number(2)))),
+        in.flag(14));
   }
 
   private static void write(FailureHistory history, FieldWriter out) {

@@ -2,6 +2,7 @@ package dev.vez.domain.command;
 
 import dev.vez.domain.id.MessageId;
 import dev.vez.domain.id.QueueId;
+import dev.vez.domain.message.BacklogPart;
 import dev.vez.domain.message.KeyClaim;
 import dev.vez.domain.message.NewMessage;
 import dev.vez.domain.message.RetryKey;
@@ -19,9 +20,14 @@ import org.jspecify.annotations.Nullable;
  * @param tenantBytesMax memory for the tenants of the group, in bytes. Part of the command, because
  *     a state machine cannot read a node's configuration file.
  * @param retry identifies the messages if they are sent again; null for none
+ * @param isBound whether the producer's API key is bound to a tenant, so that further limits apply
  */
 public record PublishMessages(
-    QueueId queue, List<NewMessage> messages, long tenantBytesMax, @Nullable RetryKey retry)
+    QueueId queue,
+    List<NewMessage> messages,
+    long tenantBytesMax,
+    @Nullable RetryKey retry,
+    boolean isBound)
     implements MessageCommand {
 
   /** No limit on the memory for tenants. */
@@ -29,6 +35,12 @@ public record PublishMessages(
 
   public PublishMessages {
     messages = List.copyOf(messages);
+  }
+
+  /** Creates the command of a producer that may name any tenant. */
+  public PublishMessages(
+      QueueId queue, List<NewMessage> messages, long tenantBytesMax, @Nullable RetryKey retry) {
+    this(queue, messages, tenantBytesMax, retry, /* isBound= */ false);
   }
 
   /** Creates a command without a retry key. */
@@ -43,7 +55,7 @@ public record PublishMessages(
 
   /** Returns the same command with other messages. */
   public PublishMessages with(List<NewMessage> others) {
-    return new PublishMessages(queue, others, tenantBytesMax, retry);
+    return new PublishMessages(queue, others, tenantBytesMax, retry, isBound);
   }
 
   /** The outcome for one message. */
@@ -88,9 +100,9 @@ public record PublishMessages(
     /**
      * Rejected: the tenant has reached its backlog limit.
      *
-     * @param max the limit
+     * @param max the limit of this part
      */
-    record BacklogFull(long max) implements MessageOutcome {}
+    record BacklogFull(long max, BacklogPart part) implements MessageOutcome {}
 
     /** Rejected: the tenant is new, and there is no memory for another tenant. */
     record TooManyTenants() implements MessageOutcome {}

@@ -181,7 +181,8 @@ public enum Setting {
       null,
       Scope.QUEUE_LIMIT,
       "Maximum number of waiting messages of each tenant: pending, scheduled and retrying messages,"
-          + " schedules, and follow-ups of batches. Further messages are rejected.",
+          + " schedules, and follow-ups of batches. Further messages are rejected. With an API"
+          + " key that is bound to the tenant, it also limits dead letters, outcomes and keys.",
       "backlog.%s/*"),
   PER_LANE_CONCURRENCY(
       50,

@@ -43,14 +43,19 @@ final class AcceptedPositions implements AutoCloseable {
         : null;
   }
 
-  /** Notes that the command's message with this index was accepted. */
-  void add(int index, MessageId id) {
+  /**
+   * Notes that the command's message with this index was accepted. Returns whether that makes the
+   * command write another page.
+   */
+  boolean add(int index, MessageId id) {
     int slot = slotOf(index);
+    boolean isFirstOfPage = !isChanged;
     while (ids.size() <= slot) {
       ids.add(IdempotencyKeyRecord.NO_MESSAGE);
     }
     ids.set(slot, id);
     isChanged = true;
+    return isFirstOfPage;
   }
 
   @Override

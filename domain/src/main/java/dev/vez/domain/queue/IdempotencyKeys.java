@@ -145,7 +145,7 @@ final class IdempotencyKeys {
     deadlines.note(queue, used.checkMicros());
   }
 
-  private long windowMicros(MessageQueue queue) {
+  long windowMicros(MessageQueue queue) {
     long fixed = queue.settings().number(Setting.IDEMPOTENCY_WINDOW);
     return (fixed == Setting.UNSET ? group.settings().idempotencyWindowMillis() : fixed) * 1_000;
   }

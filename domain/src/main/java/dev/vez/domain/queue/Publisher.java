@@ -7,6 +7,7 @@ import dev.vez.domain.command.PublishMessages.MessageOutcome;
 import dev.vez.domain.hash.XxHash64;
 import dev.vez.domain.id.MessageId;
 import dev.vez.domain.id.MessagePosition;
+import dev.vez.domain.message.BacklogPart;
 import dev.vez.domain.message.BatchRef;
 import dev.vez.domain.message.KeyClaim;
 import dev.vez.domain.message.MessageMetadata;
@@ -22,6 +23,8 @@ import dev.vez.domain.queue.lifecycle.WaitingMessages;
 import dev.vez.domain.queue.state.Flow;
 import dev.vez.domain.queue.state.GroupState;
 import dev.vez.domain.queue.state.MessageQueue;
+import dev.vez.domain.queue.state.TenantLimits;
+import dev.vez.domain.queue.state.TenantStorage;
 import dev.vez.domain.queue.stats.ActivityListener;
 import dev.vez.domain.record.IdempotencyKeyRecord;
 import dev.vez.domain.record.PayloadRecord;
@@ -77,22 +80,26 @@ final class Publisher {
     for (int i = 0; i < messages.size(); i++) {
       // Checked first: a backlog may have filled or a batch closed since the first attempt.
       MessageId first = accepted == null ? null : accepted.find(i);
+      NewMessage message = messages.get(i);
       MessageOutcome outcome =
           first == null
-              ? decide(queue, messages.get(i), command)
+              ? decide(queue, message, command)
               : new MessageOutcome.RetriedRequest(first);
       if (MessageOutcome.isStored(outcome)) {
-        put(queue, messages.get(i));
-        if (accepted != null) {
-          accepted.add(i, messages.get(i).id());
+        put(queue, message);
+        boolean isNewPage = accepted != null && accepted.add(i, message.id());
+        if (command.isBound()) {
+          countKeys(queue, message, isNewPage ? command.retry() : null);
+          if (message.publication() instanceof Publication.Schedule) {
+            queue.flowFor(message.tenant()).limits.noteBoundSchedule();
+          }
         }
       } else if (outcome instanceof MessageOutcome.Skipped(var holder)
-          && messages.get(i).publication() instanceof Publication.Message
-          && !messages.get(i).idempotencyKey().isEmpty()) {
-        // A repeat of this request must not create the job once the holder has ended. Follow-ups
-        // are exempt: the producer of a duplicate would take the holder for its own batch.
-        idempotencyKeys.add(
-            queue, messages.get(i).idempotencyKey(), holder, group.entry.nextPosition());
+          && storesKey(message, outcome)) {
+        idempotencyKeys.add(queue, message.idempotencyKey(), holder, group.entry.nextPosition());
+        if (command.isBound()) {
+          countKeys(queue, message, /* page= */ null);
+        }
       }
       if (outcomes == null && !(outcome instanceof MessageOutcome.Accepted)) {
         outcomes = new ArrayList<>(Collections.nCopies(i, MessageOutcome.Accepted.INSTANCE));
@@ -118,10 +125,14 @@ final class Publisher {
       return new MessageOutcome.BatchClosed();
     }
     MessageOutcome outcome = resolve(claims.find(queue, uniqueKey), message);
-    if (!MessageOutcome.isStored(outcome)) {
+    boolean isStored = MessageOutcome.isStored(outcome);
+    if (!isStored && !(command.isBound() && storesKey(message, outcome))) {
       return outcome;
     }
-    MessageOutcome full = refuseAtFullBacklog(queue, message);
+    MessageOutcome full = isStored ? refuseAtFullBacklog(queue, message, command.isBound()) : null;
+    if (full == null && command.isBound()) {
+      full = TenantStorage.checkRecords(queue, message.tenant(), isStored && keepsOutcome(message));
+    }
     if (full != null) {
       return full;
     }
@@ -165,20 +176,66 @@ final class Publisher {
         : new CloseBatch.Aborted();
   }
 
-  private @Nullable MessageOutcome refuseAtFullBacklog(MessageQueue queue, NewMessage message) {
-    if (!queue.tenantSettings.limitsBacklogs()) {
+  private @Nullable MessageOutcome refuseAtFullBacklog(
+      MessageQueue queue, NewMessage message, boolean isBound) {
+    String tenant = message.tenant();
+    if (!TenantStorage.isLimited(queue, tenant)) {
       return null;
     }
-    String tenant = message.tenant();
     long max = queue.tenantSettings.backlogMax(tenant);
-    Flow flow = queue.flow(tenant);
-    long backlog = flow == null ? 0 : flow.allPending() + flow.delayed() - flow.kinds().results();
-    return backlog < max
-            // The runs of schedules can exceed the limit, which must not block a deployment.
-            || ((backlog == max || message.publication() instanceof Publication.Schedule)
+    long backlog = TenantStorage.backlog(queue, tenant);
+    MessageOutcome full = null;
+    if (backlog >= max) {
+      full = new MessageOutcome.BacklogFull(max, BacklogPart.MESSAGES);
+    } else if (isBound) {
+      full = TenantStorage.checkDeadLetters(queue, tenant);
+    }
+    // The runs of schedules can exceed the limit, which must not block a deployment.
+    return full == null
+            || ((backlog <= max || message.publication() instanceof Publication.Schedule)
                 && publications.isWaiting(queue, message.publication().uniqueKey(), tenant))
         ? null
-        : new MessageOutcome.BacklogFull(max);
+        : full;
+  }
+
+  private static boolean keepsOutcome(NewMessage message) {
+    return switch (message.publication()) {
+      case Publication.Message options -> options.keepMillis() > 0;
+      case Publication.FollowUp followUp -> followUp.keepMillis() > 0;
+      case Publication.Schedule _ -> false;
+    };
+  }
+
+  /** Whether a message leaves its idempotency key, if it has one. */
+  private static boolean storesKey(NewMessage message, MessageOutcome outcome) {
+    // A repeat of a skipped request must not create the job once the holder has ended. Follow-ups
+    // are exempt: the producer of a duplicate would take the holder for its own batch.
+    return !message.idempotencyKey().isEmpty()
+        && (MessageOutcome.isStored(outcome)
+            || (outcome instanceof MessageOutcome.Skipped
+                && message.publication() instanceof Publication.Message));
+  }
+
+  /**
+   * Counts the records for deduplication that a message of a bound API key leaves. The receipt of a
+   * batch is counted in advance.
+   *
+   * @param page the retry key, if the message has started a page of it
+   */
+  private void countKeys(MessageQueue queue, NewMessage message, @Nullable RetryKey page) {
+    if (!TenantStorage.isLimited(queue, message.tenant())) {
+      return;
+    }
+    TenantLimits limits = queue.flowFor(message.tenant()).limits;
+    if (!message.idempotencyKey().isEmpty()) {
+      limits.addDedupKey(idempotencyKeys.windowMicros(queue) / 1_000);
+    }
+    if (page != null) {
+      limits.addDedupKey(page.windowMillis());
+    }
+    if (message.publication() instanceof Publication.FollowUp) {
+      limits.addDedupKey(CloseBatch.RETRY_WINDOW_MILLIS);
+    }
   }
 
   /** Stores a message that was accepted. */

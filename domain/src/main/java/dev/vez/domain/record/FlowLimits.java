@@ -22,6 +22,9 @@ import java.util.List;
  *     last reserved, capacity while the list lacks a slot; if they never did, the time of its first
  *     futile move
  * @param requestedUntilMicros as in {@link LaneRecord}
+ * @param dedupKeys the idempotency keys, pages of retry keys and receipts of batches that bound API
+ *     keys have stored while the tenant had a backlog limit
+ * @param hasBoundSchedules whether a bound API key has stored a schedule since the flow was created
  */
 public record FlowLimits(
     List<String> needed,
@@ -33,10 +36,13 @@ public record FlowLimits(
     int remainder,
     long refilledAtMicros,
     long keptUntilMicros,
-    long requestedUntilMicros) {
+    long requestedUntilMicros,
+    ExpiringCount dedupKeys,
+    boolean hasBoundSchedules) {
 
   /** No limit has affected the flow. */
-  public static final FlowLimits NONE = new FlowLimits(List.of(), 0, false, 0, 0, 0, 0, 0, 0, 0);
+  public static final FlowLimits NONE =
+      new FlowLimits(List.of(), 0, false, 0, 0, 0, 0, 0, 0, 0, ExpiringCount.NONE, false);
 
   public FlowLimits {
     needed = List.copyOf(needed);

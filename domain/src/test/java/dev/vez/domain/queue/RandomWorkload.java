@@ -457,7 +457,11 @@ final class RandomWorkload {
               .inLane(anyLane()));
     }
     return new PublishMessages(
-        queue, batch, keyBytesMax(), random.nextInt(4) == 0 ? retryKey(batch.size()) : null);
+        queue,
+        batch,
+        keyBytesMax(),
+        random.nextInt(4) == 0 ? retryKey(batch.size()) : null,
+        /* isBound= */ numbers % 2 == 0);
   }
 
   private RetryKey retryKey(int messages) {

@@ -23,6 +23,7 @@ import dev.vez.domain.effect.ScheduleTick;
 import dev.vez.domain.id.ConsumerId;
 import dev.vez.domain.id.LeaseId;
 import dev.vez.domain.id.QueueId;
+import dev.vez.domain.message.BacklogPart;
 import dev.vez.domain.message.NewMessage;
 import dev.vez.domain.record.FlowRecord;
 import dev.vez.domain.record.RecordKey;
@@ -323,6 +324,6 @@ class TenantSettingsTest {
   }
 
   private static MessageOutcome full(long max) {
-    return new MessageOutcome.BacklogFull(max);
+    return new MessageOutcome.BacklogFull(max, BacklogPart.MESSAGES);
   }
 }

@@ -2,6 +2,7 @@ package dev.vez.engine.access;
 
 import dev.vez.domain.access.Grant;
 import dev.vez.domain.access.Permissions;
+import dev.vez.domain.catalogue.Catalogue;
 import dev.vez.domain.command.CancelMessages;
 import dev.vez.domain.command.DeclareSchedules;
 import dev.vez.domain.queue.stats.JobStatus;
@@ -36,9 +37,18 @@ record CheckedMessaging(Caller caller, Messaging messaging) implements Messaging
             messaging.publish(caller.tenant().isEmpty() ? input : input.boundTo(caller.tenant())));
   }
 
+  private boolean isBound() {
+    return !caller.tenant().isEmpty();
+  }
+
   /** Publishing a batch member also requires permission for the follow-up's queue. */
-  private static @Nullable Rejection mayPublish(Permissions permissions, PublishInput input) {
+  private @Nullable Rejection mayPublish(Permissions permissions, PublishInput input) {
     Rejection denial = QueuePermission.check(permissions, Grant.Kind.PRODUCE, input.queue());
+    if (denial == null && isBound() && Catalogue.isDeadLetterName(input.queue())) {
+      // A pattern such as orders.* would otherwise lead around the limits of the queue.
+      return new Rejection.PermissionDenied(
+          "an API key that is bound to a tenant cannot publish to a dead-letter queue");
+    }
     for (PublishInput.Message message : input.messages()) {
       BatchKey joined = message.options().batch();
       if (denial == null && joined != null) {
@@ -70,7 +80,9 @@ record CheckedMessaging(Caller caller, Messaging messaging) implements Messaging
     return AccessControl.ifPermitted(
         caller,
         permissions -> mayProduce(permissions, request.queue(), tenant),
-        () -> messaging.cancel(new CancelRequest(request.queue(), tenant, request.uniqueKeys())));
+        () ->
+            messaging.cancel(
+                new CancelRequest(request.queue(), tenant, request.uniqueKeys(), isBound())));
   }
 
   @Override
@@ -104,7 +116,8 @@ record CheckedMessaging(Caller caller, Messaging messaging) implements Messaging
                         tenant,
                         request.uniqueKey(),
                         request.waitMillis(),
-                        request.cancelled()))
+                        request.cancelled(),
+                        isBound()))
                 .thenApply(
                     result ->
                         caller.permissions().allows(Grant.Kind.PRODUCE, queue)

@@ -15,6 +15,7 @@ import dev.vez.ports.result.Result;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -103,17 +104,24 @@ record CheckedSettingsAdmin(
         () -> settings.list(queue, filter.and(this::mayView), pageToken));
   }
 
-  /** Producers may call this for each message, so it does not wait for administrative calls. */
+  /**
+   * Producers may describe a queue for each message, so that does not wait for administrative
+   * calls. The list of all queues does, because it occupies the thread of all administrators.
+   */
   @Override
   public CompletionStage<Result<List<Description>>> describe(String queue, boolean hasCounts) {
+    Supplier<CompletionStage<Result<List<Description>>>> call =
+        () -> settings.describe(queue, hasCounts).thenApply(found -> found.map(this::usable));
+    if (queue.isEmpty()) {
+      return access.run(caller, _ -> null, call);
+    }
     return access.lasting(
         caller,
         permissions ->
-            queue.isEmpty()
-                    || (hasCounts ? permissions.allows(Grant.Kind.CONSUME, queue) : mayUse(queue))
+            (hasCounts ? permissions.allows(Grant.Kind.CONSUME, queue) : mayUse(queue))
                 ? null
                 : QueuePermission.check(permissions, Grant.Kind.VIEW, queue),
-        () -> settings.describe(queue, hasCounts).thenApply(found -> found.map(this::usable)));
+        call);
   }
 
   private List<Description> usable(List<Description> all) {

@@ -152,7 +152,7 @@ public final class QueueMetrics {
 
   private static void count(
       Command command, CommandOutcome outcome, Map<QueueId, Map<QueueEvent, Long>> tallies) {
-    if (command instanceof PublishMessages(var queue, var messages, _, _)
+    if (command instanceof PublishMessages(var queue, var messages, _, _, _)
         && outcome instanceof PublishMessages.Published) {
       add(of(queue, tallies), QueueEvent.PUBLISHED, messages.size());
     } else if (command instanceof PublishMessages publish

@@ -21,6 +21,14 @@ public interface CommandRequest {
    */
   Client client();
 
+  /**
+   * The tenant whose turn the request uses within the share of its client; empty for none. Requests
+   * of different tenants may overtake each other, so publishes only have one if their key is bound.
+   */
+  default String tenant() {
+    return "";
+  }
+
   /** Approximate size in a log entry in bytes, counted against the limit of an entry. */
   int bytes();
 

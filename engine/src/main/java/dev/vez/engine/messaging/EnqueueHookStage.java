@@ -193,6 +193,10 @@ final class EnqueueHookStage {
       call.resolveNext(id, output, rules.publication(tenant, options), rules, nowMillis);
       return null;
     }
+    problem = rules.tooFrequent(requested.recurrence(), content.encoded().size());
+    if (problem != null) {
+      return problem;
+    }
     switch (times.publication(tenant, requested, requested.recurrence(), nowMillis)) {
       case Result.Accepted<Publication>(var resolved) ->
           call.resolveNext(ids.next(), output, resolved, rules, nowMillis);

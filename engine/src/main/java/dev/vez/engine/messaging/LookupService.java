@@ -34,6 +34,12 @@ final class LookupService {
   /** Each client is guaranteed 1/N of the calls. */
   private static final int SHARES = 1_000;
 
+  /**
+   * A call with a bound API key counts as this many. The group thread reads for all waiters of a
+   * message at once, so a tenant must not have many.
+   */
+  private static final int BOUND_UNITS = 10;
+
   private final QueueGroup group;
   private final Clock clock;
   private final Timers timers;
@@ -47,7 +53,9 @@ final class LookupService {
   }
 
   CompletionStage<Result<JobStatus>> lookup(QueueDescriptor queue, Lookup request) {
-    if (!calls.take(queue.client(), 1)) {
+    Client holder = queue.client().part(request.isBound() ? request.tenant() : "");
+    int units = request.isBound() ? BOUND_UNITS : 1;
+    if (!calls.take(holder, units)) {
       return CompletableFuture.completedFuture(Result.rejected(calls.exceeded()));
     }
     Call call =
@@ -57,7 +65,7 @@ final class LookupService {
             clock.monotonicNanos() + TimeUnit.MILLISECONDS.toNanos(request.waitMillis()),
             request.cancelled().toCompletableFuture());
     call.read();
-    return call.whenComplete((_, _) -> calls.release(queue.client(), 1));
+    return call.whenComplete((_, _) -> calls.release(holder, units));
   }
 
   private final class Call extends PendingRequest<JobStatus> {
@@ -125,6 +133,11 @@ final class LookupService {
     @Override
     public Client client() {
       return queue.client();
+    }
+
+    @Override
+    public String tenant() {
+      return ScopedKey.tenantOf(uniqueKey);
     }
 
     @Override

@@ -194,7 +194,8 @@ public final class MessagingService implements Messaging, FailureJudge {
                 queue,
                 request.uniqueKeys().stream()
                     .map(key -> ScopedKey.of(request.tenant(), key))
-                    .toList()));
+                    .toList(),
+                request.isBound() ? request.tenant() : ""));
   }
 
   @Override

@@ -2,8 +2,10 @@ package dev.vez.engine.messaging;
 
 import dev.vez.domain.command.CommandOutcome;
 import dev.vez.domain.command.PublishMessages;
+import dev.vez.domain.hash.XxHash64;
 import dev.vez.domain.id.MessageId;
 import dev.vez.domain.message.BatchRef;
+import dev.vez.domain.message.Bytes;
 import dev.vez.domain.message.NewMessage;
 import dev.vez.domain.message.Publication;
 import dev.vez.domain.message.RetryKey;
@@ -22,6 +24,7 @@ import dev.vez.ports.limit.Client;
 import dev.vez.ports.limit.FairQuota;
 import dev.vez.ports.result.Rejection;
 import dev.vez.ports.result.Result;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
@@ -91,8 +94,11 @@ final class PendingPublish extends PendingRequest<List<Result<PublishedMessage>>
     return queue;
   }
 
+  /** The connections of a bound API key share one origin, so that more of them gain nothing. */
   long origin() {
-    return input.origin();
+    return boundTenant().isEmpty()
+        ? input.origin()
+        : XxHash64.of(Bytes.wrap(boundTenant().getBytes(StandardCharsets.UTF_8)));
   }
 
   /** Whether the request has only one message. */
@@ -131,7 +137,7 @@ final class PendingPublish extends PendingRequest<List<Result<PublishedMessage>>
     String tenant = next().content().requestedTenant();
     // The memory for the tenant is part of the request.
     if (!output.equals(EnqueueHookOutput.withoutScript(tenant))) {
-      if (!nameMemory.take(queue.client(), outputBytes)) {
+      if (!nameMemory.take(queue.client().part(boundTenant()), outputBytes)) {
         rejectNext(nameMemory.exceeded());
         return;
       }
@@ -244,7 +250,8 @@ final class PendingPublish extends PendingRequest<List<Result<PublishedMessage>>
 
   @Override
   public PublishMessages command() {
-    return new PublishMessages(queue.id(), messages, tenantBytesMax, retryKey());
+    return new PublishMessages(
+        queue.id(), messages, tenantBytesMax, retryKey(), !input.boundTenant().isEmpty());
   }
 
   /**
@@ -270,6 +277,11 @@ final class PendingPublish extends PendingRequest<List<Result<PublishedMessage>>
   @Override
   public Client client() {
     return queue.client();
+  }
+
+  @Override
+  public String tenant() {
+    return input.boundTenant();
   }
 
   @Override
@@ -316,7 +328,7 @@ final class PendingPublish extends PendingRequest<List<Result<PublishedMessage>>
   /** Releases the memory for tenant and shared limit names. Idempotent. */
   void releaseKeys() {
     if (nameBytes > 0) {
-      nameMemory.release(queue.client(), nameBytes);
+      nameMemory.release(queue.client().part(boundTenant()), nameBytes);
       nameBytes = 0;
     }
   }
@@ -338,8 +350,8 @@ final class PendingPublish extends PendingRequest<List<Result<PublishedMessage>>
                   : resolved.as(first, PublishedMessage.Status.DUPLICATE));
       case PublishMessages.MessageOutcome.RetriedRequest(var first) ->
           Result.accepted(resolved.as(first, PublishedMessage.Status.CREATED));
-      case PublishMessages.MessageOutcome.BacklogFull(var max) ->
-          Result.rejected(new Rejection.TenantBacklogFull(max, BACKLOG_RETRY_AFTER_MILLIS));
+      case PublishMessages.MessageOutcome.BacklogFull(var max, var part) ->
+          Result.rejected(new Rejection.TenantBacklogFull(max, part, BACKLOG_RETRY_AFTER_MILLIS));
       case PublishMessages.MessageOutcome.BatchClosed() ->
           Result.rejected(new Rejection.BatchClosed());
       case PublishMessages.MessageOutcome.TooManyTenants() -> Result.rejected(tooManyTenants());

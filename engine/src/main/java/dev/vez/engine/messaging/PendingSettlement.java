@@ -14,6 +14,7 @@ import dev.vez.domain.id.MessageId;
 import dev.vez.domain.message.BatchRef;
 import dev.vez.domain.message.LimitAmount;
 import dev.vez.domain.message.WorkReport;
+import dev.vez.engine.admission.ScopedKey;
 import dev.vez.engine.catalogue.QueueDescriptor;
 import dev.vez.engine.delivery.QueueGroup;
 import dev.vez.engine.group.PendingRequest;
@@ -317,11 +318,18 @@ abstract class PendingSettlement<T> extends PendingRequest<T> {
 
     private final int bytes;
     private final int uniqueKeys;
+    private final String boundTenant;
 
-    Cancellation(QueueDescriptor queue, List<String> uniqueKeys) {
+    Cancellation(QueueDescriptor queue, List<String> uniqueKeys, String boundTenant) {
       super(queue, new CancelMessages(queue.id(), uniqueKeys));
+      this.boundTenant = boundTenant;
       this.uniqueKeys = uniqueKeys.size();
       this.bytes = COMMAND_BYTES + uniqueKeys.stream().mapToInt(String::length).sum();
+    }
+
+    @Override
+    public String tenant() {
+      return boundTenant;
     }
 
     @Override
@@ -349,6 +357,12 @@ abstract class PendingSettlement<T> extends PendingRequest<T> {
     BatchClosure(QueueDescriptor queue, CloseBatch command) {
       super(queue, command);
       this.batch = command.batch();
+    }
+
+    /** Producers close a batch once its members are accepted, so the order does not matter. */
+    @Override
+    public String tenant() {
+      return ScopedKey.tenantOf(batch.uniqueKey());
     }
 
     @Override

@@ -5,6 +5,7 @@ import dev.vez.domain.config.Settings;
 import dev.vez.domain.config.SharedLimitsSetting;
 import dev.vez.domain.message.OnConflict;
 import dev.vez.domain.message.Publication;
+import dev.vez.domain.message.Recurrence;
 import dev.vez.engine.admission.ScopedKey;
 import dev.vez.ports.delivery.PublishOptions;
 import dev.vez.ports.hooks.EnqueueHookOutput;
@@ -21,6 +22,8 @@ import org.jspecify.annotations.Nullable;
  */
 record PublishRules(Settings settings, String boundTenant) {
 
+  private static final long SCHEDULE_BYTES_PER_SECOND = 1_024;
+
   /** Returns why the producer's API key may not publish a message, or null if it may. */
   @Nullable Rejection forbidden(String requestedTenant, Map<String, Integer> limits) {
     if (boundTenant.isEmpty()) {
@@ -33,6 +36,20 @@ record PublishRules(Settings settings, String boundTenant) {
         ? null
         : new Rejection.PermissionDenied(
             "an API key that is bound to a tenant cannot send limits: omit them");
+  }
+
+  /**
+   * Returns why the producer's API key may not publish a schedule, or null if it may. Each run
+   * copies the message, also after the key is revoked, so the bytes per second are limited.
+   */
+  @Nullable Rejection tooFrequent(Recurrence rule, int bytes) {
+    long max = SCHEDULE_BYTES_PER_SECOND * (rule.isInterval() ? rule.everyMillis() / 1_000 : 60);
+    return boundTenant.isEmpty() || bytes <= max
+        ? null
+        : new Rejection.InvalidArgument(
+            "repeat",
+            "with an API key that is bound to a tenant, this schedule's message may have at most %d bytes (%d per second of the interval; cron counts as a minute), but has %d"
+                .formatted(max, SCHEDULE_BYTES_PER_SECOND, bytes));
   }
 
   /**

@@ -125,6 +125,7 @@ public final class SampleCommands {
             26,
             new RetryKey("retry", 41, List.of(0, 2, 3, 200))),
         new PublishMessages(QUEUE, List.of()),
+        new PublishMessages(QUEUE, List.of(empty), 96, null, /* isBound= */ true),
         new AckMessages(QUEUE, LEASED, List.of(REPORT, WorkReport.NONE)),
         new AckMessages(QUEUE, LEASED),
         new AckAndPublish(

@@ -68,8 +68,27 @@ class ClientTurnsTest {
     assertThat(turns.isEmpty()).isTrue();
   }
 
+  @Test
+  void aTenantDoesNotWaitForTheRequestsOfAnother() {
+    for (int i = 0; i < 1_000; i++) {
+      turns.add(new Request("shared", i, 100, "noisy"));
+    }
+    poll(10);
+    turns.add(new Request("shared", 0, 100, "quiet"));
+    assertThat(poll(2)).extracting(Request::tenant).contains("quiet");
+  }
+
+  @Test
+  void aClientGainsNothingByHavingManyTenants() {
+    for (int i = 0; i < 100; i++) {
+      turns.add(new Request("many", i, 100, "tenant-" + i));
+      add("single", i, 100);
+    }
+    assertThat(poll(100)).filteredOn(each -> each.name().equals("single")).hasSize(50);
+  }
+
   private void add(String client, int number, int bytes) {
-    turns.add(new Request(client, number, bytes));
+    turns.add(new Request(client, number, bytes, ""));
   }
 
   private List<Request> poll(int count) {
@@ -81,7 +100,8 @@ class ClientTurnsTest {
     return requests;
   }
 
-  private record Request(String name, int number, int bytes) implements CommandRequest {
+  private record Request(String name, int number, int bytes, String tenant)
+      implements CommandRequest {
 
     @Override
     public Client client() {

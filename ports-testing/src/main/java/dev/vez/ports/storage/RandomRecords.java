@@ -36,6 +36,7 @@ import dev.vez.domain.record.ConsumerRecord;
 import dev.vez.domain.record.DeclaredSchedulesRecord;
 import dev.vez.domain.record.DelayedMessageRecord;
 import dev.vez.domain.record.DigestRecord;
+import dev.vez.domain.record.ExpiringCount;
 import dev.vez.domain.record.FailureHistoryRecord;
 import dev.vez.domain.record.FenceRecord;
 import dev.vez.domain.record.FlowLimits;
@@ -332,7 +333,9 @@ public final class RandomRecords {
             random.nextInt(SharedLimitRecord.MICROS),
             natural(),
             natural(),
-            natural());
+            natural(),
+            new ExpiringCount(List.of(new ExpiringCount.Bucket(natural(), natural()))),
+            random.nextBoolean());
   }
 
   private String sharedLimit() {

@@ -39,6 +39,7 @@ import dev.vez.domain.record.DeclaredSchedulesRecord;
 import dev.vez.domain.record.DelayedMessageRecord;
 import dev.vez.domain.record.DigestRecord;
 import dev.vez.domain.record.DirectoryRecord;
+import dev.vez.domain.record.ExpiringCount;
 import dev.vez.domain.record.FailureHistoryRecord;
 import dev.vez.domain.record.FenceRecord;
 import dev.vez.domain.record.FlowLimits;
@@ -516,7 +517,19 @@ public final class SampleRecords {
             true,
             "llm",
             false,
-            new FlowLimits(List.of("llm", "llm:tokens"), 9, true, 125, 126, -127, 128, 129, 0, 124),
+            new FlowLimits(
+                List.of("llm", "llm:tokens"),
+                9,
+                true,
+                125,
+                126,
+                -127,
+                128,
+                129,
+                0,
+                124,
+                new ExpiringCount(List.of(new ExpiringCount.Bucket(130, 131))),
+                true),
             0,
             0,
             0,

@@ -5,6 +5,14 @@ import dev.vez.domain.id.QueueId;
 /** A client that shares the log, the disk and the script threads of the broker with others. */
 public sealed interface Client {
 
+  /** Returns the holder of a bound API key's quotas; this client if the tenant is empty. */
+  default Client part(String boundTenant) {
+    return boundTenant.isEmpty() ? this : new OfTenant(this, boundTenant);
+  }
+
+  /** A tenant that uses the queues of a client with bound API keys. */
+  record OfTenant(Client owner, String tenant) implements Client {}
+
   /**
    * The owner of an API key.
    *

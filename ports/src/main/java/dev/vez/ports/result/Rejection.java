@@ -2,6 +2,7 @@ package dev.vez.ports.result;
 
 import dev.vez.domain.config.Target;
 import dev.vez.domain.id.GroupId;
+import dev.vez.domain.message.BacklogPart;
 import dev.vez.domain.message.KeyClaim;
 
 /** Why a request was rejected. Texts are for users and never contain payloads or keys. */
@@ -94,10 +95,11 @@ public sealed interface Rejection {
   /**
    * The tenant of the message has reached its backlog limit. Nothing was done.
    *
-   * @param max the limit
+   * @param max the limit of this part
    * @param retryAfterMillis earliest time for a retry, 1 or greater
    */
-  record TenantBacklogFull(long max, long retryAfterMillis) implements Rejection {}
+  record TenantBacklogFull(long max, BacklogPart part, long retryAfterMillis)
+      implements Rejection {}
 
   /**
    * A batch is no longer open: it was closed, cancelled or purged, or has timed out. Nothing was

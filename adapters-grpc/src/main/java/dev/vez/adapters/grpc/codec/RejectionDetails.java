@@ -1,6 +1,7 @@
 package dev.vez.adapters.grpc.codec;
 
 import dev.vez.domain.config.Target;
+import dev.vez.domain.message.BacklogPart;
 import dev.vez.domain.message.KeyClaim;
 import dev.vez.ports.api.GroupAdmin;
 import dev.vez.ports.result.Rejection;
@@ -107,12 +108,12 @@ record RejectionDetails(
       case Rejection.ResourceExhausted(var limit, var problem, var retryAfterMillis) ->
           of(Code.RESOURCE_EXHAUSTED, ErrorReason.LIMIT_REACHED, "%s (limit: %s)", problem, limit)
               .retried(retryAfterMillis, "");
-      case Rejection.TenantBacklogFull(var max, var retryAfterMillis) ->
+      case Rejection.TenantBacklogFull(var max, var part, var retryAfterMillis) ->
           of(
                   Code.RESOURCE_EXHAUSTED,
                   ErrorReason.TENANT_BACKLOG_FULL,
-                  "this message's tenant has reached its backlog limit of %d, which counts pending, scheduled and retrying messages, schedules, and follow-ups of batches (limit: the backlog or per_tenant.backlog setting)",
-                  max)
+                  "this message's tenant has reached its %s (limit: the backlog or per_tenant.backlog setting)",
+                  describe(part, max))
               .retried(retryAfterMillis, "");
       case Rejection.BatchClosed() ->
           of(
@@ -220,6 +221,25 @@ record RejectionDetails(
       case SCHEDULE -> "a schedule" + otherKind;
       case CANCELLED_BATCH ->
           "the follow-up of a cancelled batch, until its running members have ended and workers have reached the others. Wait for that with lookup, or use another key";
+    };
+  }
+
+  private static String describe(BacklogPart part, long max) {
+    return switch (part) {
+      case MESSAGES ->
+          "backlog limit of "
+              + max
+              + ", which counts pending, scheduled and retrying messages, schedules, and follow-ups of batches";
+      case DEAD_LETTERS ->
+          "limit of "
+              + max
+              + " dead letters; redrive or purge them, or set a higher backlog limit on the dead-letter queue";
+      case OUTCOMES ->
+          "limit of " + max + " kept outcomes; omit keep_ms, or wait until outcomes expire";
+      case KEYS ->
+          "limit of "
+              + max
+              + " recent idempotency keys, retry keys, batches and lanes; wait until some expire, and send more messages per request";
     };
   }
 }

@@ -3,6 +3,7 @@ package dev.vez.adapters.grpc.codec;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.Duration;
+import dev.vez.domain.message.BacklogPart;
 import dev.vez.ports.result.Rejection;
 import dev.vez.ports.result.Rejection.AlreadyRunning;
 import dev.vez.ports.result.Rejection.Draining;
@@ -38,7 +39,7 @@ class RejectionStatusTest {
             "name: expected at most 255 characters, but got 300",
             "INVALID_ARGUMENT"),
         Arguments.of(
-            new TenantBacklogFull(500, 1_000),
+            new TenantBacklogFull(500, BacklogPart.MESSAGES, 1_000),
             Status.Code.RESOURCE_EXHAUSTED,
             "this message's tenant has reached its backlog limit of 500, which counts pending,"
                 + " scheduled and retrying messages, schedules, and follow-ups of batches"

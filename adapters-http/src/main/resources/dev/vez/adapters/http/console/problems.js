@@ -20,7 +20,7 @@ const KINDS = {
   BLOCKED: ['', 'Show blocking message'],
   BATCH_STALLED: ['', 'Show batch'],
   SCHEDULE_SKIPPING: ['', 'Show schedule'],
-  SCHEDULE_OVERDUE: ['settings', 'Show script', 'Check the on_enqueue script, the free disk space and the broker’s log.'],
+  SCHEDULE_OVERDUE: ['settings', 'Show script', 'Check the on_enqueue script, the free disk space, the tenant’s dead letters and the broker’s log.'],
   NO_DEAD_LETTER_QUEUE: ['dead', 'Show dead letters', 'Create the dead-letter queue again.'],
   EXPIRING: ['settings', 'Show settings', 'Add workers, or raise the time to live.'],
 };

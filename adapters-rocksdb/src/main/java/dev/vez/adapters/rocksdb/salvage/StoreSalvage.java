@@ -398,7 +398,9 @@ public final class StoreSalvage {
               limits.remainder(),
               limits.refilledAtMicros(),
               /* keptUntilMicros= */ 0,
-              limits.requestedUntilMicros());
+              limits.requestedUntilMicros(),
+              limits.dedupKeys(),
+              limits.hasBoundSchedules());
     }
   }
 

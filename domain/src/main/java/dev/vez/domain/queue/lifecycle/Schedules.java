@@ -18,6 +18,7 @@ import dev.vez.domain.message.RowKind;
 import dev.vez.domain.queue.state.Flow;
 import dev.vez.domain.queue.state.GroupState;
 import dev.vez.domain.queue.state.MessageQueue;
+import dev.vez.domain.queue.state.TenantStorage;
 import dev.vez.domain.queue.stats.ActivityListener;
 import dev.vez.domain.record.KeyState;
 import dev.vez.domain.record.KeyState.Schedule;
@@ -193,6 +194,7 @@ public final class Schedules {
       if (!hasSameId(row, answer)
           || !hasSameTime(schedule, answer)
           || row.isCancelledWithTenant()
+          || (run != null && !isExtra && isPostponed(row.flow(), run))
           || (run != null
               && !group.fairLimits.allowsTenant(queue, run.tenant(), command.tenantBytesMax()))) {
         continue;
@@ -215,6 +217,21 @@ public final class Schedules {
       put(flow, group.entry.nextPosition(), row.message(), next.with(runs));
     }
     return new RunSchedules.Ran(started, skipped);
+  }
+
+  /**
+   * Whether a schedule of an untrusted tenant stays due, because its runs would use the disk for
+   * ever: each would become a dead letter, or expire during its tenant's pause. A run that never
+   * expires blocks later ones.
+   */
+  private static boolean isPostponed(Flow flow, NewMessage run) {
+    if (!flow.limits.hasBoundSchedules()) {
+      return false;
+    }
+    MessageQueue queue = flow.queue;
+    return TenantStorage.checkDeadLetters(queue, run.tenant()) != null
+        || (queue.tenantSettings.get(run.tenant()).isPaused()
+            && ((Publication.Message) run.publication()).ttlMillis() > 0);
   }
 
   private static boolean hasSameId(WaitingMessage row, RunSchedules.Answer answer) {

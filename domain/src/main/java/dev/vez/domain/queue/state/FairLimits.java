@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 public final class FairLimits {
 
   /** Number of dead-letter queues that a message can have passed, at most. */
-  private static final int DEAD_LETTER_QUEUES_MAX = 64;
+  static final int DEAD_LETTER_QUEUES_MAX = 64;
 
   private final GroupState group;
 

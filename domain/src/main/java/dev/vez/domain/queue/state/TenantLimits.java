@@ -4,6 +4,7 @@ import dev.vez.domain.config.RateLimit;
 import dev.vez.domain.config.Setting;
 import dev.vez.domain.config.TenantSettings;
 import dev.vez.domain.queue.stats.DeliveryStatus.WaitReason;
+import dev.vez.domain.record.ExpiringCount;
 import dev.vez.domain.record.FlowLimits;
 import dev.vez.domain.record.SharedLimitRecord;
 import java.util.List;
@@ -35,6 +36,11 @@ public final class TenantLimits {
   /** Log time at which the flow last left its concurrency limit. For queries; not replicated. */
   private long leftLimitMicros;
 
+  /** See {@link FlowLimits}. An empty flow stays until they have expired. */
+  private ExpiringCount dedupKeys = ExpiringCount.NONE;
+
+  private boolean hasBoundSchedules;
+
   TenantLimits(Flow flow) {
     this.flow = flow;
     settings = flow.queue.tenantSettings.own(flow.tenant);
@@ -43,6 +49,8 @@ public final class TenantLimits {
   void restore(FlowLimits record) {
     pausedUntilMicros = record.pausedUntilMicros();
     requestedUntilMicros = record.requestedUntilMicros();
+    dedupKeys = record.dedupKeys().buckets().isEmpty() ? ExpiringCount.NONE : record.dedupKeys();
+    hasBoundSchedules = record.hasBoundSchedules();
     if (record.refilledAtMicros() > 0) {
       bucket =
           new TokenBucket(
@@ -107,6 +115,28 @@ public final class TenantLimits {
     }
   }
 
+  /** Counts a record for deduplication that a bound API key has stored. */
+  public void addDedupKey(long lifetimeMillis) {
+    flow.markDirty();
+    dedupKeys = dedupKeys.plusOne(nowMicros(), lifetimeMillis * 1_000);
+  }
+
+  /** Returns how many of those records have not expired. */
+  long dedupKeys() {
+    return dedupKeys.at(nowMicros());
+  }
+
+  /** Notes that a bound API key has stored a schedule in this flow. */
+  public void noteBoundSchedule() {
+    flow.markDirty();
+    hasBoundSchedules = true;
+  }
+
+  /** See {@link FlowLimits}. */
+  public boolean hasBoundSchedules() {
+    return hasBoundSchedules;
+  }
+
   /** Whether a limit blocks the flow, whatever its next message. */
   public boolean isBlocked() {
     return blockedBy() != null;
@@ -153,7 +183,7 @@ public final class TenantLimits {
    */
   public long nextCheckMicros(long atMicros) {
     TokenBucket now = bucketAt(atMicros);
-    long next = pausedUntilMicros;
+    long next = Math.max(pausedUntilMicros, flow.isEmpty() ? dedupKeys.endMicros() : 0);
     if (now != null) {
       next = Math.max(next, flow.isEmpty() ? now.fullMicros() : now.nextTokensMicros(1));
     }
@@ -219,7 +249,12 @@ public final class TenantLimits {
     WaitList list = any != null && any.needed.size() > 1 ? any : null;
     long checkMicros = flow.dueMicros(FlowTimers.Kind.CHECK);
     TokenBucket last = bucket;
-    if (list == null && last == null && checkMicros == 0 && pausedUntilMicros == 0) {
+    if (list == null
+        && last == null
+        && checkMicros == 0
+        && pausedUntilMicros == 0
+        && dedupKeys.endMicros() == 0
+        && !hasBoundSchedules) {
       return FlowLimits.NONE;
     }
     WaitList ofFirst = list != null && list.first() == flow ? list : null;
@@ -233,6 +268,8 @@ public final class TenantLimits {
         last == null ? 0 : last.remainder(),
         last == null ? 0 : last.refilledAtMicros(),
         ofFirst == null ? 0 : ofFirst.keptUntilMicros,
-        requestedUntilMicros);
+        requestedUntilMicros,
+        dedupKeys,
+        hasBoundSchedules);
   }
 }
