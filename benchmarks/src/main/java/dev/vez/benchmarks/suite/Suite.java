@@ -69,6 +69,7 @@ public final class Suite extends BaseCommand {
           new Security(),
           new Fairness(),
           new QuietTenants(),
+          new HostileTenant(),
           new LuaHook(),
           new TenantField(),
           new Handles(),
