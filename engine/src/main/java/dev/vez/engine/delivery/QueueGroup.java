@@ -523,7 +523,7 @@ public final class QueueGroup {
       lookupWaiters.wakeAll();
       sweeps.stepDown(
           new Rejection.OutcomeUnknown(
-              "the leader has changed. The new leader will finish the purge or redrive,"
+              "the leader has changed. The new leader will finish the purge, redrive or retry,"
                   + " so there is no need to repeat it; a second purge would also delete newer"
                   + " messages"));
     }

@@ -63,6 +63,13 @@ final class ConsoleRepairIT {
     api.call(
         "vez.v1.VezAdmin/Override",
         "{'target': {'queue': 'healthy-pause', 'tenant': 'acme'}, 'settings': {'paused': true}}");
+    declare("healthy-skip", "");
+    publish("healthy-skip", 1, ACME + ", 'uniqueKey': 'sync', 'repeat': {'everyMs': 5400000}");
+    api.call(
+        "vez.v1.VezAdmin/ChangeSchedule",
+        "{'queue': 'healthy-skip', 'tenant': 'acme', 'uniqueKey': 'sync',"
+            + " 'action': 'SCHEDULE_ACTION_RUN_NOW'}");
+    api.nackNext("healthy-skip", "'snooze': {'delayMs': 36000000}");
     api.close();
     server.close();
     Files.writeString(folder.resolve("clock-offset"), "-" + Duration.ofHours(2).toMillis());
@@ -76,10 +83,12 @@ final class ConsoleRepairIT {
   }
 
   @Test
-  void shouldNotReportABatchWithProgressOrAPausedTenant() throws IOException, InterruptedException {
+  void shouldNotReportProgressOneSkippedRunOrAPause() throws IOException, InterruptedException {
     succeed("steps", 1);
+    open("queues/healthy-skip/schedules");
+    browser.await("sync[^\\n]*\\t1\\s");
 
-    awaitOverview("healthy", "No queue has a problem\\s+2 queues");
+    awaitOverview("healthy", "No queue has a problem\\s+3 queues");
   }
 
   @Test
