@@ -38,7 +38,7 @@ final class Distribution {
           ".*(linux|epoll|darwin|osx|macos|kqueue)[-_]?(64|x86[-_]64|aarch_?64|arm64)(/.*)?"
               + "\\.(so|jnilib)");
 
-  private static final Pattern LINUX_X86_64 =
+  static final Pattern LINUX_X86_64 =
       Pattern.compile(".*(linux64|linux_x86_64|epoll_x86_64|linux-x86-64/.*)\\.so");
   private static final String ROCKSDB = "librocksdbjni-linux64.so";
   private static final long TRAINING_MINUTES = 10;
@@ -58,7 +58,7 @@ final class Distribution {
   public static void main(String[] args) throws IOException, InterruptedException {
     var distribution =
         new Distribution(Path.of(args[0]).toAbsolutePath(), FileTime.from(Instant.parse(args[1])));
-    distribution.linkRuntime();
+    linkRuntime(distribution.java, "zip-6");
     distribution.copyJars();
     removeLibraries(distribution.lib, LINUX_X86_64);
     distribution.setTimes();
@@ -67,7 +67,8 @@ final class Distribution {
     distribution.copySystemLibraries();
   }
 
-  private void linkRuntime() throws IOException {
+  /** Links a runtime from this JDK into the folder {@code java}. */
+  static void linkRuntime(Path java, String compression) throws IOException {
     delete(java);
     int status =
         ToolProvider.findFirst("jlink")
@@ -79,7 +80,7 @@ final class Distribution {
                 "--strip-java-debug-attributes",
                 "--no-header-files",
                 "--no-man-pages",
-                "--compress=zip-6",
+                "--compress=" + compression,
                 "--output=" + java);
     if (status != 0) {
       throw new IOException("jlink failed with status " + status);
@@ -98,7 +99,7 @@ final class Distribution {
   }
 
   /** Removes native libraries of other platforms from jars: half of their size. */
-  private static void removeLibraries(Path folder, Pattern keep) throws IOException {
+  static void removeLibraries(Path folder, Pattern keep) throws IOException {
     for (Path jar : list(folder, ".jar")) {
       try (FileSystem files = FileSystems.newFileSystem(jar)) {
         for (Path file : list(files.getPath("/"), "")) {

@@ -14,8 +14,8 @@ import java.util.stream.Stream;
 
 /**
  * Builds what package registries get: {@code Packages ROOT TARGET VERSION TIME URL JSPECIFY}. The
- * clients of Java, Python and Node.js, the starter for Spring Boot, a Homebrew formula, and the
- * checksums of all packages.
+ * clients of Java, Python and Node.js, the starter for Spring Boot, the broker ({@link
+ * ServerPackages}), a Homebrew formula, and the checksums of all packages.
  *
  * <p>It runs in source form on the JDK of the toolchain, because it needs its tools.
  *
@@ -27,16 +27,24 @@ record Packages(Path root, Path target, String version, String time) {
 
   public static void main(String[] args)
       throws IOException, InterruptedException, NoSuchAlgorithmException {
-    var packages = new Packages(Path.of(args[0]).toRealPath(), Path.of(args[1]), args[2], args[3]);
-    packages.bundleForMavenCentral(Path.of(args[5]));
+    Packages packages = of(args);
+    var server = new ServerPackages(packages, ServerPackages.Platform.current());
+    server.build();
+    packages.bundleForMavenCentral(Path.of(args[5]), server);
     packages.packPython();
-    packages.packNode();
+    packages.packTarball(packages.root.resolve("clients/node"));
     packages.writeFormula(args[4]);
     packages.writeChecksums();
   }
 
-  /** Maven Central accepts this bundle once its files are signed. */
-  private void bundleForMavenCentral(Path jspecify) throws IOException, NoSuchAlgorithmException {
+  /** Reads the arguments {@code ROOT TARGET VERSION TIME}. */
+  static Packages of(String[] args) throws IOException {
+    return new Packages(
+        Path.of(args[0]).toRealPath(), Path.of(args[1]).toRealPath(), args[2], args[3]);
+  }
+
+  private void bundleForMavenCentral(Path jspecify, ServerPackages server)
+      throws IOException, NoSuchAlgorithmException {
     Path repository = empty("central");
     Files.copy(root.resolve("pom.xml"), artifact(repository, "vez", ".pom"));
     String libraries =
@@ -77,16 +85,22 @@ record Packages(Path root, Path target, String version, String time) {
           pages.toString());
       jar(artifact(repository, name, "-javadoc.jar"), pages);
     }
+    server.addSelector(repository);
+    bundle(repository, "vez-" + version + "-maven-central.zip");
+  }
+
+  /** Packs a Maven repository. Maven Central accepts the bundle once its files are signed. */
+  void bundle(Path repository, String name) throws IOException, NoSuchAlgorithmException {
     for (Path file : files(repository)) {
       for (String algorithm : List.of("MD5", "SHA-1")) {
         String suffix = "." + algorithm.replace("-", "").toLowerCase(Locale.ROOT);
         Files.writeString(Path.of(file + suffix), hash(file, algorithm));
       }
     }
-    jar(target.resolve("vez-" + version + "-maven-central.zip"), repository);
+    jar(target.resolve(name), repository);
   }
 
-  private Path artifact(Path repository, String name, String suffix) throws IOException {
+  Path artifact(Path repository, String name, String suffix) throws IOException {
     Path folder = repository.resolve("dev/vez").resolve(name).resolve(version);
     return Files.createDirectories(folder).resolve(name + "-" + version + suffix);
   }
@@ -103,6 +117,10 @@ record Packages(Path root, Path target, String version, String time) {
         Files.copy(file, target);
       }
     }
+    packWheel(copy);
+  }
+
+  void packWheel(Path project) throws IOException, InterruptedException {
     execute(
         "python3",
         "-m",
@@ -111,11 +129,11 @@ record Packages(Path root, Path target, String version, String time) {
         "--quiet",
         "--no-deps",
         "--wheel-dir=" + target,
-        copy.toString());
+        project.toString());
   }
 
-  private void packNode() throws IOException, InterruptedException {
-    execute("npm", "pack", "--silent", "--pack-destination=" + target, root + "/clients/node");
+  void packTarball(Path project) throws IOException, InterruptedException {
+    execute("npm", "pack", "--silent", "--pack-destination=" + target, project.toString());
   }
 
   private void writeFormula(String url) throws IOException, NoSuchAlgorithmException {
@@ -141,7 +159,7 @@ record Packages(Path root, Path target, String version, String time) {
     Files.write(sums, lines);
   }
 
-  private void jar(Path file, Path content) {
+  void jar(Path file, Path content) {
     run(
         "jar",
         "--create",
@@ -160,7 +178,7 @@ record Packages(Path root, Path target, String version, String time) {
     }
   }
 
-  private static void execute(String... command) throws IOException, InterruptedException {
+  static void execute(String... command) throws IOException, InterruptedException {
     if (new ProcessBuilder(command).inheritIO().start().waitFor() != 0) {
       throw new IllegalStateException(String.join(" ", command) + " failed");
     }
@@ -173,7 +191,7 @@ record Packages(Path root, Path target, String version, String time) {
   }
 
   /** Returns an empty folder beside the packages. */
-  private Path empty(String name) throws IOException {
+  Path empty(String name) throws IOException {
     Path folder = target.resolve(name);
     if (Files.exists(folder)) {
       try (Stream<Path> files = Files.walk(folder)) {
@@ -185,7 +203,7 @@ record Packages(Path root, Path target, String version, String time) {
     return Files.createDirectories(folder);
   }
 
-  private static List<Path> files(Path folder) throws IOException {
+  static List<Path> files(Path folder) throws IOException {
     try (Stream<Path> files = Files.walk(folder)) {
       return files.filter(Files::isRegularFile).toList();
     }

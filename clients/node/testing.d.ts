@@ -77,9 +77,9 @@ export interface Broker {
 }
 
 /**
- * Runs `vez server --temporary` with further arguments, and resolves when the broker accepts calls, after about a
- * second. The command is the value of the environment variable `VEZ`, or else `vez` on the `PATH`. Rejects if there is
- * none, or if the broker does not start within a minute.
+ * Runs `vez server --temporary` with further arguments, and resolves when the broker accepts calls, within a few
+ * seconds. The command is the value of the environment variable `VEZ`, else that of the package `vez-server`, else
+ * `vez` on the `PATH`. Rejects if there is none, or if the broker does not start within a minute.
  *
  * With the context of a test of `node:test`, the broker is closed after that test.
  */

@@ -90,8 +90,8 @@ const run = async (handler, message, state) => {
 const addressesOf = async (child, command) => {
   await once(child, 'spawn').catch((cause) => {
     throw new Error(
-      `Cannot start a broker: ${cause.message}. Install Vez as described in its docs/getting-started/installation.md, ` +
-        'or set VEZ to the path of the vez script in its source tree',
+      `Cannot start a broker: ${cause.message}. Install Vez with the package vez-server, ` +
+        'or set VEZ to the path of the program vez',
       { cause },
     );
   });
@@ -125,8 +125,19 @@ const hasWork = async (url, queue) => {
   return Number(body.workersWanted) > 0;
 };
 
+/** The program of the package vez-server, if the application has installed it. */
+const packagedCommand = () => {
+  let path;
+  try {
+    path = require.resolve('vez-server', { paths: [process.cwd(), __dirname] });
+  } catch {
+    return undefined;
+  }
+  return require(path).command();
+};
+
 const broker = async (test, args = []) => {
-  const command = process.env.VEZ || 'vez';
+  const command = process.env.VEZ || packagedCommand() || 'vez';
   const child = spawn(command, ['server', '--temporary', ...args], { stdio: ['ignore', 'pipe', 'inherit'] });
   const exited = new Promise((resolve) => child.once('exit', resolve));
   const printed = await addressesOf(child, command);

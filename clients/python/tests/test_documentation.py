@@ -17,7 +17,8 @@ BLOCK = re.compile(r"^```(\w*)\n((?s:.*?))^```$|((?:^ {4}.+\n)+)", re.MULTILINE)
 @pytest.fixture
 def start(vez_broker, tmp_path):
     """Starts a command line in an empty folder, with an empty broker."""
-    commands = {"python": [sys.executable], "pytest": [sys.executable, "-m", "pytest"], "vez": [os.environ["VEZ"]]}
+    vez = os.environ.get("VEZ") or str(Path(sys.executable).with_name("vez"))
+    commands = {"python": [sys.executable], "pytest": [sys.executable, "-m", "pytest"], "vez": [vez]}
     programs = []
 
     def start(line):

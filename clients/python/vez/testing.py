@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import asyncio
+import importlib
 import inspect
 import json
 import os
@@ -128,20 +129,28 @@ def _find_conflict(messages: list[tuple[str, service_pb2.NewMessage]]) -> Perman
     return None
 
 
+def _packaged_command() -> str | None:
+    try:
+        return str(importlib.import_module("vez_server").command)
+    except ImportError:
+        return None
+
+
 @contextmanager
 def broker(*arguments: str) -> Iterator[Broker]:
-    """Runs an empty broker on free ports during a ``with`` block. It starts in about a second.
+    """Runs an empty broker on free ports during a ``with`` block. It starts within a few seconds.
 
-    The command is the environment variable ``VEZ``, or else ``vez`` on the PATH. The arguments go to ``vez server
-    --temporary``. Raises RuntimeError if the command is missing, or if the broker does not start within a minute.
+    The command is the environment variable ``VEZ``, else that of the package ``vez-server``, else ``vez`` on the PATH.
+    The arguments go to ``vez server --temporary``. Raises RuntimeError if the command is missing, or if the broker does
+    not start within a minute.
     """
-    command = os.environ.get("VEZ") or "vez"
+    command = os.environ.get("VEZ") or _packaged_command() or "vez"
     try:
         process = subprocess.Popen([command, "server", "--temporary", *arguments], stdout=subprocess.PIPE, text=True)
     except OSError as error:
         raise RuntimeError(
-            f"Cannot start a broker: {error}. Install Vez as described in its docs/getting-started/installation.md,"
-            " or set VEZ to the path of the vez script in its source tree."
+            f"Cannot start a broker: {error}. Install Vez with the package vez-server,"
+            " or set VEZ to the path of the program vez."
         ) from None
     with process:
         timer = threading.Timer(_START_SECONDS, process.kill)

@@ -39,8 +39,9 @@ public final class TemporaryBroker implements AutoCloseable {
   }
 
   /**
-   * Starts the program that the environment variable {@code VEZ} names, else {@code vez} from the
-   * {@code PATH}. Returns once the broker accepts calls. Its warnings go to standard error.
+   * Starts the program that the environment variable {@code VEZ} names, else the broker of the
+   * artifact {@code dev.vez:vez-server}, else {@code vez} from the {@code PATH}. Returns once the
+   * broker accepts calls. Its warnings go to standard error.
    *
    * @throws IllegalStateException if the program is missing, fails, or takes two minutes to start
    */
@@ -50,7 +51,8 @@ public final class TemporaryBroker implements AutoCloseable {
 
   /** Like {@link #start()}, with options for its {@link #client}, such as a codec. */
   public static TemporaryBroker start(ClientOptions options) {
-    return start(VezClient.variable("VEZ", "vez"), options);
+    String program = VezClient.variable("VEZ", "");
+    return start(program.isEmpty() ? PackagedBroker.program().orElse("vez") : program, options);
   }
 
   static TemporaryBroker start(String program, ClientOptions options) {
@@ -64,8 +66,8 @@ public final class TemporaryBroker implements AutoCloseable {
       throw new IllegalStateException(
           "Cannot run '"
               + program
-              + "'. Install Vez (see its README), and put vez on the PATH or set the environment"
-              + " variable VEZ to its path",
+              + "'. Add the test dependency dev.vez:vez-server, put vez on the PATH, or set the"
+              + " environment variable VEZ to its path",
           e);
     }
     try {
