@@ -13,6 +13,10 @@ on:
       timeout-minutes:
         type: number
         required: true
+      release:
+        description: Builds the packages with the repository's address, and keeps them
+        type: boolean
+        default: false
 
 permissions:
   contents: read
@@ -46,6 +50,12 @@ jobs:
         with:
           micromamba-binary-path: /usr/local/bin/micromamba
           init-shell: none
+      - if: inputs.release
+        name: Set the address
+        run: |
+          git config --global --add safe.directory "$PWD"
+          tools/release address "$GITHUB_SERVER_URL/$GITHUB_REPOSITORY"
+          echo "VEZ_DIST_URL=$GITHUB_SERVER_URL/$GITHUB_REPOSITORY/releases/download/$GITHUB_REF_NAME" >>"$GITHUB_ENV"
       - name: .ci/run
         shell: bash
         env:
@@ -53,6 +63,11 @@ jobs:
         run: |
           read -r -a steps <<<"$STEPS"
           .ci/run "${steps[@]}"
+      - if: inputs.release
+        uses: actions/upload-artifact@v4
+        with:
+          name: packages
+          path: dist/target/quick/release/vez*
       - if: failure()
         uses: actions/upload-artifact@v4
         with:

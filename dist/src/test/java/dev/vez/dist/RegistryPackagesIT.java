@@ -60,7 +60,8 @@ class RegistryPackagesIT {
   @Test
   void shouldPackThePythonClient() {
     Host.run(new ProcessBuilder("python3", "-m", "venv", folder.toString()));
-    Path wheel = Artifacts.file("vez_client-" + RELEASE + "-py3-none-any.whl");
+    Path wheel =
+        Artifacts.file("vez_client-" + RELEASE.replace("-rc.", "rc") + "-py3-none-any.whl");
     Host.run(new ProcessBuilder(folder + "/bin/pip", "install", "--no-compile", wheel.toString()));
     assertThat(
             Host.run(
