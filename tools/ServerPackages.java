@@ -29,7 +29,8 @@ record ServerPackages(Packages packages, Platform platform) {
    *
    * @param os the operating system, as npm names it
    * @param cpu the processor, as npm names it
-   * @param wheelTag the platform tag of the wheel (PEP 425, PEP 600)
+   * @param wheelTag the platform tag of the wheel (PEP 425, PEP 600), with a placeholder for
+   *     glibc's minor version
    * @param libraries matches the native libraries in jars that the platform needs
    */
   record Platform(String os, String cpu, String wheelTag, String libraries) {
@@ -39,15 +40,12 @@ record ServerPackages(Packages packages, Platform platform) {
       return switch (name) {
         case "Linux on amd64" ->
             new Platform(
-                "linux",
-                "x64",
-                "manylinux_2_" + GLIBC_MINOR + "_x86_64",
-                Distribution.LINUX_X86_64.pattern());
+                "linux", "x64", "manylinux_2_%d_x86_64", Distribution.LINUX_X86_64.pattern());
         case "Linux on aarch64" ->
             new Platform(
                 "linux",
                 "arm64",
-                "manylinux_2_" + GLIBC_MINOR + "_aarch64",
+                "manylinux_2_%d_aarch64",
                 ".*(linux|epoll)[-_]aarch_?64(/.*)?\\.so");
         case "Mac OS X on aarch64" ->
             new Platform(
@@ -61,8 +59,8 @@ record ServerPackages(Packages packages, Platform platform) {
     }
   }
 
-  /** The packages for Linux run with glibc 2.28 (Debian 10, RHEL 8) or later. */
-  private static final int GLIBC_MINOR = 28;
+  /** RocksDB needs the C++ library of distributions with glibc 2.28 (Debian 10, RHEL 8). */
+  private static final int GLIBC_MINOR_MIN = 28;
 
   private static final Pattern GLIBC_VERSION = Pattern.compile("\0GLIBC_2\\.(\\d+)");
 
@@ -104,7 +102,6 @@ record ServerPackages(Packages packages, Platform platform) {
       Packages.execute(
           home + "/java/bin/java", "@" + home + "/lib/" + kind + ".options", "-Xshare:dump");
     }
-    checkGlibc(home);
     return home;
   }
 
@@ -121,28 +118,29 @@ record ServerPackages(Packages packages, Platform platform) {
     Files.write(jar, bytes.toByteArray());
   }
 
-  /** Fails if a native file needs a later glibc than the wheel's tag promises. */
-  private static void checkGlibc(Path folder) throws IOException {
+  /** Returns the minor version of glibc that the native files in a folder and its jars need. */
+  private static int glibcMinor(Path folder) throws IOException {
+    int minor = GLIBC_MINOR_MIN;
     for (Path file : Packages.files(folder)) {
-      String name = file.toString();
-      if (name.endsWith(".jar")) {
+      if (file.toString().endsWith(".jar")) {
         try (FileSystem jar = FileSystems.newFileSystem(file)) {
-          checkGlibc(jar.getPath("/"));
+          minor = Math.max(minor, glibcMinor(jar.getPath("/")));
         }
-      } else if (name.matches(".*(\\.so|/java/bin/\\w+|/jspawnhelper)")
-          && GLIBC_VERSION
-              .matcher(Files.readString(file, StandardCharsets.ISO_8859_1))
-              .results()
-              .anyMatch(version -> Integer.parseInt(version.group(1)) > GLIBC_MINOR)) {
-        throw new IllegalStateException(
-            name + " needs a later glibc than 2." + GLIBC_MINOR + ". Build with Eclipse Temurin");
+      } else if (file.toString().matches(".*(\\.so|/java/bin/\\w+|/jspawnhelper)")) {
+        var version = GLIBC_VERSION.matcher(Files.readString(file, StandardCharsets.ISO_8859_1));
+        while (version.find()) {
+          minor = Math.max(minor, Integer.parseInt(version.group(1)));
+        }
       }
     }
+    return minor;
   }
 
   private void packPython(Path home) throws IOException, InterruptedException {
     Path folder = template("python");
-    link(home, folder.resolve("vez_server/home"));
+    String tag = platform.wheelTag().formatted(glibcMinor(home));
+    Files.writeString(folder.resolve("setup.cfg"), "[bdist_wheel]\nplat_name = " + tag + "\n");
+    copy(home, folder.resolve("vez_server/home"));
     packages.packWheel(folder);
     try (var wheels = Files.newDirectoryStream(packages.target(), "vez_server-*.whl")) {
       for (Path wheel : wheels) {
@@ -156,7 +154,7 @@ record ServerPackages(Packages packages, Platform platform) {
   private void packNode(Path home) throws IOException, InterruptedException {
     packages.packTarball(template("node"));
     Path folder = template("node-platform");
-    link(home, folder.resolve("home"));
+    copy(home, folder.resolve("home"));
     packages.packTarball(folder);
   }
 
@@ -164,7 +162,7 @@ record ServerPackages(Packages packages, Platform platform) {
   private void packMaven(Path home) throws IOException, NoSuchAlgorithmException {
     Path repository = packages.empty("server/central");
     Path content = packages.empty("server/jar");
-    link(home, content.resolve("dev/vez/server/" + platform.name()));
+    copy(home, content.resolve("dev/vez/server/" + platform.name()));
     String name = "vez-server-" + platform.name();
     addArtifact(repository, name, "platform.xml", content);
     packages.bundle(repository, name + "-" + packages.version() + "-bundle.zip");
@@ -194,31 +192,28 @@ record ServerPackages(Packages packages, Platform platform) {
             "@PLATFORM@", platform.name(),
             "@OS@", platform.os(),
             "@CPU@", platform.cpu(),
-            "@LIBC@", platform.os().equals("linux") ? " \"libc\": [\"glibc\"]," : "",
-            "@WHEEL_TAG@", platform.wheelTag());
+            "@LIBC@", platform.os().equals("linux") ? " \"libc\": [\"glibc\"]," : "");
     Path source = packages.root().resolve("dist/src/main/server").resolve(name);
     Path folder = packages.empty("server/" + name);
-    for (Path file : Packages.files(source)) {
-      Path copy = folder.resolve(source.relativize(file));
-      Files.createDirectories(copy.getParent());
-      Files.copy(file, copy, StandardCopyOption.COPY_ATTRIBUTES);
-      String text = Files.readString(copy);
+    copy(source, folder);
+    for (Path file : Packages.files(folder)) {
+      String text = Files.readString(file);
       for (var value : values.entrySet()) {
         text = text.replace(value.getKey(), value.getValue());
       }
-      Files.writeString(copy, text);
+      Files.writeString(file, text);
     }
     Files.copy(source.resolveSibling("README.md"), folder.resolve("README.md"));
     Files.copy(packages.root().resolve("LICENSE"), folder.resolve("LICENSE"));
     return folder;
   }
 
-  /** Makes hard links to all files. Symbolic links are resolved, because npm would omit them. */
-  private static void link(Path source, Path target) throws IOException {
+  /** Copies a folder. Links are resolved, because npm accepts neither symbolic nor hard ones. */
+  private static void copy(Path source, Path target) throws IOException {
     for (Path file : Packages.files(source)) {
-      Path link = target.resolve(source.relativize(file));
-      Files.createDirectories(link.getParent());
-      Files.createLink(link, file.toRealPath());
+      Path copy = target.resolve(source.relativize(file));
+      Files.createDirectories(copy.getParent());
+      Files.copy(file, copy, StandardCopyOption.COPY_ATTRIBUTES);
     }
   }
 

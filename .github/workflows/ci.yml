@@ -55,6 +55,8 @@ jobs:
         run: |
           git config --global --add safe.directory "$PWD"
           tools/release address "$GITHUB_SERVER_URL/$GITHUB_REPOSITORY"
+          # Otherwise, "vez --version" would call the commit dirty.
+          git diff --name-only -z | git update-index --assume-unchanged -z --stdin
           echo "VEZ_DIST_URL=$GITHUB_SERVER_URL/$GITHUB_REPOSITORY/releases/download/$GITHUB_REF_NAME" >>"$GITHUB_ENV"
       - name: .ci/run
         shell: bash

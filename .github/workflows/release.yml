@@ -95,3 +95,14 @@ jobs:
         run: |
           gpg --batch --import <<<"$GPG_PRIVATE_KEY"
           tools/release publish
+      - id: image
+        run: |
+          name=ghcr.io/${GITHUB_REPOSITORY,,}
+          echo "name=$name" >>"$GITHUB_OUTPUT"
+          docker buildx imagetools inspect "$name:${GITHUB_REF_NAME#v}" --format '{{json .Manifest}}' |
+            jq -r '"digest=" + .digest' >>"$GITHUB_OUTPUT"
+      - uses: actions/attest-build-provenance@v3
+        with:
+          subject-name: ${{ steps.image.outputs.name }}
+          subject-digest: ${{ steps.image.outputs.digest }}
+          push-to-registry: true
