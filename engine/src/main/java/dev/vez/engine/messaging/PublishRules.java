@@ -62,7 +62,8 @@ record PublishRules(Settings settings, String boundTenant) {
         && settings.flag(Setting.REQUIRE_TENANT)
         && tenant.equals(EnqueueHookOutput.DEFAULT_TENANT)) {
       return new Rejection.InvalidArgument(
-          "tenant", "is required, because the queue has require_tenant set");
+          "tenant",
+          "is required, because the queue has require_tenant set, which declaring per_tenant limits does by default. For work that belongs to no customer, use a tenant such as \"system\"");
     }
     for (String name : limits.keySet()) {
       if (!sharedLimits().allows(tenant, name)) {
