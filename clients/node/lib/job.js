@@ -121,25 +121,6 @@ class Stopped extends Error {
   }
 }
 
-/** With `data` undefined, a handler that was written for BullMQ could succeed without its payload. */
-const JOB = Object.defineProperty({}, 'data', {
-  get() {
-    throw new TypeError('A job has no property data. Use job.json(), or the second argument of a typed handler');
-  },
-});
-
-Object.defineProperty(JOB, 'name', {
-  get() {
-    throw new TypeError('A job has no property name. Use job.type, or job.uniqueKey');
-  },
-});
-
-Object.defineProperty(JOB, 'result', {
-  set(value) {
-    throw new TypeError(`Cannot assign ${show(value)} to job.result: the result must be returned by the handler`);
-  },
-});
-
 /** Decodes a result or progress. A worker without this client may have sent other bytes, which are returned. */
 const fromJson = (bytes) => {
   try {
@@ -236,16 +217,59 @@ const ACCESSORS = {
       return this[STATE].controller.signal.reason?.reason;
     },
   },
-  then: {
-    get() {
-      return this[STATE].isResolving ? undefined : this[STATE].next;
-    },
-  },
 };
+
+/** What a handler receives. The constructor adds every field, because `Object.assign` would make V8 use a hash table. */
+class Job {
+  constructor(delivery, attempt, state, { json, batch, setProgress, checkStop }) {
+    const { id, type, tenant, headers, payload, metadata, timestamps } = delivery.message;
+    this.id = id;
+    this.queue = metadata.queue;
+    this.tenant = tenant || metadata.tenant;
+    this.type = type || undefined;
+    this.uniqueKey = delivery.uniqueKey || undefined;
+    this.lane = metadata.lane || undefined;
+    this.counts = delivery.counts ?? undefined;
+    this.payload = payload;
+    this.headers = headers;
+    this.attempts = metadata.attempts;
+    this.isLastAttempt = delivery.lastAttempt;
+    this.schedule = delivery.run?.schedule;
+    this.plannedAt = delivery.run ? new Date(delivery.run.plannedMs) : undefined;
+    this.publishedAt = new Date(timestamps.publishedAt.seconds * 1_000 + timestamps.publishedAt.nanos / 1e6);
+    this.used = {};
+    this.json = json;
+    this.batch = batch;
+    this.setProgress = setProgress;
+    this.checkStop = checkStop;
+    this[ATTEMPT] = attempt;
+    Object.defineProperty(this, STATE, { value: state });
+    Object.defineProperty(this, 'progress', ACCESSORS.progress);
+    Object.defineProperty(this, 'stop', ACCESSORS.stop);
+    Object.defineProperty(this, 'stopReason', ACCESSORS.stopReason);
+  }
+
+  get then() {
+    return this[STATE].isResolving ? undefined : this[STATE].next;
+  }
+
+  /** With `data` undefined, a handler that was written for BullMQ could succeed without its payload. */
+  get data() {
+    throw new TypeError('A job has no property data. Use job.json(), or the second argument of a typed handler');
+  }
+
+  get name() {
+    throw new TypeError('A job has no property name. Use job.type, or job.uniqueKey');
+  }
+
+  set result(value) {
+    throw new TypeError(`Cannot assign ${show(value)} to job.result: the result must be returned by the handler`);
+  }
+}
 
 /** Returns the job of a vez.v1.Delivery. Its methods also work if the handler destructures it. */
 const jobOf = (delivery, controller, effects, attempt) => {
-  const { id, headers, payload, metadata, timestamps } = delivery.message;
+  const { payload, metadata } = delivery.message;
   const tenant = delivery.message.tenant || metadata.tenant;
   const add = (queue, message, batch) => effects.add(queue, within(tenant, message, batch));
 
@@ -293,22 +317,7 @@ const jobOf = (delivery, controller, effects, attempt) => {
     }
   };
 
-  const job = Object.assign(Object.create(JOB, ACCESSORS), {
-    id,
-    queue: metadata.queue,
-    tenant,
-    type: delivery.message.type || undefined,
-    uniqueKey: delivery.uniqueKey || undefined,
-    lane: metadata.lane || undefined,
-    counts: delivery.counts ?? undefined,
-    payload,
-    headers,
-    attempts: metadata.attempts,
-    isLastAttempt: delivery.lastAttempt,
-    schedule: delivery.run?.schedule,
-    plannedAt: delivery.run ? new Date(delivery.run.plannedMs) : undefined,
-    publishedAt: new Date(timestamps.publishedAt.seconds * 1_000 + timestamps.publishedAt.nanos / 1e6),
-    used: {},
+  const job = new Job(delivery, attempt, state, {
     json() {
       try {
         return JSON.parse(UTF8.decode(payload));
@@ -331,8 +340,7 @@ const jobOf = (delivery, controller, effects, attempt) => {
     },
     checkStop: () => controller.signal.throwIfAborted(),
   });
-  job[ATTEMPT] = attempt;
-  return Object.defineProperty(job, STATE, { value: state });
+  return job;
 };
 
 module.exports = { Effects, Pause, Permanent, RetryAfter, Snooze, Stopped, fromJson, jobOf, verdictOf };

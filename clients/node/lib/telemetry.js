@@ -94,10 +94,9 @@ const traceSend = (pairs, send) => {
 };
 
 /** Measures `attempt(onFailure)` in a span that continues the message's trace. `onFailure` takes the thrown value. */
-const traceProcess = async ({ queue, type, tenant, id, attempts, headers }, attempt) => {
-  if (!otel) {
-    return attempt(() => {});
-  }
+const traceProcess = (job, attempt) => (otel ? inSpan(job, attempt) : attempt(() => {}));
+
+const inSpan = async ({ queue, type, tenant, id, attempts, headers }, attempt) => {
   const labels = attributesOf('process', queue, type);
   const attributes = attributesOf('process', queue, type);
   attributes['messaging.vez.tenant'] = tenant;
