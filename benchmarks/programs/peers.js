@@ -42,10 +42,11 @@ const libraries = {
   },
 };
 
-/** Prints the events per second. The first half of the times is the warm-up. */
-const printRate = (times) => {
-  const measured = times.slice(times.length / 2);
-  console.log(((measured.length - 1) * 1_000) / (measured.at(-1) - measured[0]));
+/** Prints the events per second: of all times, and then without the first half, which is the warm-up. */
+const printRates = (times) => {
+  for (const measured of [times, times.slice(times.length / 2)]) {
+    console.log(((measured.length - 1) * 1_000) / (measured.at(-1) - measured[0]));
+  }
 };
 
 const main = async ({ publish, publishAll, consume }) => {
@@ -54,7 +55,7 @@ const main = async ({ publish, publishAll, consume }) => {
     await publish(data);
     published.push(performance.now());
   }
-  printRate(published);
+  printRates(published);
 
   for (let count = SINGLE; count < JOBS; count += BULK) {
     await publishAll(Array.from({ length: BULK }, payload));
@@ -69,7 +70,7 @@ const main = async ({ publish, publishAll, consume }) => {
     });
   });
   await close();
-  printRate(started);
+  printRates(started);
 };
 
 main(libraries[library]());

@@ -8,7 +8,7 @@ import time
 
 QUEUE = "jobs"
 CONCURRENCY = 10
-JOBS = 2_000
+JOBS = 4_000
 
 library, port = sys.argv[1:]
 
@@ -27,10 +27,10 @@ def work(data):
             finished.set()
 
 
-def print_rate(times):
-    """Prints the events per second. The first half of the times is the warm-up."""
-    measured = times[len(times) // 2 :]
-    print((len(measured) - 1) / (measured[-1] - measured[0]), flush=True)
+def print_rates(times):
+    """Prints the events per second: of all times, and then without the first half, which is the warm-up."""
+    for measured in (times, times[len(times) // 2 :]):
+        print((len(measured) - 1) / (measured[-1] - measured[0]), flush=True)
 
 
 def publish_singly(publish):
@@ -38,7 +38,7 @@ def publish_singly(publish):
     for data in [{"text": base64.b64encode(os.urandom(768)).decode()} for _ in range(JOBS)]:
         publish(data)
         published.append(time.monotonic())
-    print_rate(published)
+    print_rates(published)
 
 
 def run_vez():
@@ -70,4 +70,4 @@ def run_celery():
 
 
 {"vez": run_vez, "celery": run_celery}[library]()
-print_rate(started)
+print_rates(started)

@@ -105,7 +105,7 @@ final class Bench {
     return depth;
   }
 
-  /** Number of times that each failure is repeated. */
+  /** Number of times that each failure, or each comparison with a peer, is repeated. */
   int rounds() {
     return rounds;
   }

@@ -10,41 +10,41 @@ import dev.vez.client.Message;
 import dev.vez.client.VezClient;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.ToDoubleFunction;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
  * The clients for Node.js and Python compared with BullMQ and Celery, whose Redis syncs every
- * write. Runs are interleaved. In each round, a program publishes jobs one at a time, then runs a
- * backlog of no-op jobs at a concurrency of 10, and prints the two rates.
+ * write. A program publishes jobs one at a time, and then runs a backlog of no-op jobs at a
+ * concurrency of 10. In each round, it runs with a warm broker, with the peer, and with a new
+ * broker. Ratios are taken within a round, because the speed of a machine drifts.
  */
 final class Peers implements Workload {
 
-  /** The script gets the name of the product, and the port of its broker. */
-  private record Library(
-      String name, String interpreter, String script, String product, Requirement requirement) {
+  /** A client and its peer. The script gets "vez" or the peer's name, and the broker's port. */
+  private record Pair(
+      String client,
+      Requirement forClient,
+      String peer,
+      Requirement forPeer,
+      String interpreter,
+      String script) {}
 
-    boolean isVez() {
-      return product.equals("vez");
-    }
+  /** Events per second in a whole run, and in its second half. */
+  private record Rate(double whole, double warm) {}
 
-    String figure(String figure) {
-      return "peers_" + name + "_" + figure;
-    }
-  }
-
-  private static final List<Library> LIBRARIES =
+  private static final List<Pair> PAIRS =
       List.of(
-          new Library("node", "node", "peers.js", "vez", Requirement.NODE),
-          new Library("bullmq", "node", "peers.js", "bullmq", Requirement.BULLMQ),
-          new Library("python", "python3", "peers.py", "vez", Requirement.PYTHON),
-          new Library("celery", "python3", "peers.py", "celery", Requirement.CELERY));
+          new Pair("node", Requirement.NODE, "bullmq", Requirement.BULLMQ, "node", "peers.js"),
+          new Pair(
+              "python", Requirement.PYTHON, "celery", Requirement.CELERY, "python3", "peers.py"));
 
   /** In the order in which a program prints them. */
   private static final List<String> FIGURES = List.of("publish", "jobs");
 
   private static final String QUEUE = "jobs";
   private static final long WARM_UP_MILLIS = 12_000;
-  private static final int ROUNDS = 3;
 
   @Override
   public String group() {
@@ -53,50 +53,87 @@ final class Peers implements Workload {
 
   @Override
   public List<String> names() {
-    return LIBRARIES.stream().flatMap(Peers::names).toList();
+    return PAIRS.stream().flatMap(Peers::names).toList();
   }
 
-  private static Stream<String> names(Library library) {
-    return FIGURES.stream().map(library::figure);
+  private static Stream<String> names(Pair pair) {
+    List<String> names = new ArrayList<>();
+    for (String figure : FIGURES) {
+      names.add(name(pair.client(), figure));
+      names.add(name(pair.peer(), figure));
+      for (String broker : List.of(pair.client(), pair.client() + "_new")) {
+        Stream.of("_ratio", "_ratio_min", "_ratio_max")
+            .forEach(suffix -> names.add(name(broker, figure) + suffix));
+      }
+    }
+    return names.stream();
+  }
+
+  private static String name(String subject, String figure) {
+    return "peers_" + subject + "_" + figure;
   }
 
   @Override
   public void run(Bench bench, Figures figures) throws Exception {
-    List<Library> libraries = new ArrayList<>();
-    for (Library each : LIBRARIES) {
-      if (names(each).anyMatch(bench::isWanted)
-          && bench.has(each.figure("*"), each.requirement())
-          && (each.isVez() || bench.has(each.figure("*"), Requirement.REDIS))) {
-        libraries.add(each);
+    for (Pair pair : PAIRS) {
+      String skipped = name(pair.client(), "*") + " and " + name(pair.peer(), "*");
+      if (names(pair).anyMatch(bench::isWanted)
+          && bench.has(skipped, pair.forClient())
+          && bench.has(skipped, pair.forPeer())
+          && bench.has(skipped, Requirement.REDIS)) {
+        compare(pair, bench, figures);
       }
     }
-    if (libraries.isEmpty()) {
-      return;
-    }
-    double[][][] rates = new double[libraries.size()][FIGURES.size()][ROUNDS];
-    try (BrokerUnderTest broker = bench.startBroker()) {
-      warmUp(broker);
-      for (int round = 0; round < ROUNDS; round++) {
-        for (int i = 0; i < libraries.size(); i++) {
-          double[] measured = measure(libraries.get(i), broker, bench);
-          for (int figure = 0; figure < FIGURES.size(); figure++) {
-            rates[i][figure][round] = measured[figure];
-          }
+  }
+
+  private static void compare(Pair pair, Bench bench, Figures figures) throws Exception {
+    List<List<Rate>> warmRuns = new ArrayList<>();
+    List<List<Rate>> peerRuns = new ArrayList<>();
+    List<List<Rate>> newRuns = new ArrayList<>();
+    try (BrokerUnderTest warm = bench.startBroker()) {
+      warmUp(warm);
+      for (int round = 0; round < bench.rounds(); round++) {
+        warmRuns.add(measure(pair, warm, bench));
+        int port = LoopbackPorts.free();
+        try (OtherBroker _ = OtherBroker.redis(bench.newFolder(), port)) {
+          peerRuns.add(measure(pair, pair.peer(), port, bench));
+        }
+        try (BrokerUnderTest started = bench.startBroker()) {
+          newRuns.add(measure(pair, started, bench));
         }
       }
     }
-    for (int i = 0; i < libraries.size(); i++) {
-      for (int figure = 0; figure < FIGURES.size(); figure++) {
-        figures.perSecond(
-            libraries.get(i).figure(FIGURES.get(figure)), Bench.median(rates[i][figure]));
-      }
+    for (int i = 0; i < FIGURES.size(); i++) {
+      String figure = FIGURES.get(i);
+      double[] vez = column(warmRuns, i, Rate::warm);
+      double[] peer = column(peerRuns, i, Rate::warm);
+      figures.perSecond(name(pair.client(), figure), Bench.median(vez));
+      figures.perSecond(name(pair.peer(), figure), Bench.median(peer));
+      addRatio(figures, name(pair.client(), figure), vez, peer);
+      addRatio(
+          figures,
+          name(pair.client() + "_new", figure),
+          column(newRuns, i, Rate::whole),
+          column(peerRuns, i, Rate::whole));
     }
+  }
+
+  private static double[] column(List<List<Rate>> runs, int figure, ToDoubleFunction<Rate> part) {
+    return runs.stream().map(run -> run.get(figure)).mapToDouble(part).toArray();
+  }
+
+  /** Adds the median and the range of the ratios of all rounds. */
+  private static void addRatio(Figures figures, String name, double[] vez, double[] peer) {
+    double[] ratios =
+        IntStream.range(0, vez.length).mapToDouble(i -> vez[i] / peer[i]).sorted().toArray();
+    figures.add(name + "_ratio", Bench.median(ratios), "x");
+    figures.add(name + "_ratio_min", ratios[0], "x");
+    figures.add(name + "_ratio_max", ratios[ratios.length - 1], "x");
   }
 
   /** Lets the broker compile its code for small requests. */
   private static void warmUp(BrokerUnderTest broker) {
     try (VezClient client = broker.connect()) {
-      client.declareQueue(QUEUE);
       client.declareQueue("warm-up");
       try (Consumer _ = client.consume("warm-up", ConsumeOptions.DEFAULT, _ -> {})) {
         for (long end = System.nanoTime() + WARM_UP_MILLIS * 1_000_000; System.nanoTime() < end; ) {
@@ -106,28 +143,24 @@ final class Peers implements Workload {
     }
   }
 
-  private static double[] measure(Library library, BrokerUnderTest broker, Bench bench)
+  private static List<Rate> measure(Pair pair, BrokerUnderTest broker, Bench bench)
       throws Exception {
-    if (library.isVez()) {
-      return measure(library, broker.port(), bench);
+    try (VezClient client = broker.connect()) {
+      client.declareQueue(QUEUE);
     }
-    int port = LoopbackPorts.free();
-    try (OtherBroker _ = OtherBroker.redis(bench.newFolder(), port)) {
-      return measure(library, port, bench);
-    }
+    return measure(pair, "vez", broker.port(), bench);
   }
 
-  private static double[] measure(Library library, int port, Bench bench) throws Exception {
+  private static List<Rate> measure(Pair pair, String product, int port, Bench bench)
+      throws Exception {
+    List<Rate> rates = new ArrayList<>();
     try (Program program =
-        bench.start(
-            List.of(
-                library.interpreter(),
-                library.script(),
-                library.product(),
-                String.valueOf(port)))) {
-      return new double[] {
-        Double.parseDouble(program.readLine()), Double.parseDouble(program.readLine())
-      };
+        bench.start(List.of(pair.interpreter(), pair.script(), product, String.valueOf(port)))) {
+      while (rates.size() < FIGURES.size()) {
+        double whole = Double.parseDouble(program.readLine());
+        rates.add(new Rate(whole, Double.parseDouble(program.readLine())));
+      }
     }
+    return rates;
   }
 }

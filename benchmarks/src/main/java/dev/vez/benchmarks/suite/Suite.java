@@ -115,7 +115,7 @@ public final class Suite extends BaseCommand {
   @Option(
       names = "--rounds",
       paramLabel = "N",
-      description = "Number of leader kills and of leadership transfers, 1 to 1000 (default: 5).")
+      description = "Number of rounds of failover and of peers, 1 to 1000 (default: 5).")
   private int rounds = 5;
 
   @Option(
