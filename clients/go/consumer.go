@@ -10,6 +10,7 @@ import (
 	"google.golang.org/grpc/codes"
 	protobuf "google.golang.org/protobuf/proto"
 
+	"example.com/vez/internal/drain"
 	proto "example.com/vez/vezpb"
 )
 
@@ -49,9 +50,9 @@ const (
 // failed attempt: the broker delivers the message again later, and after 20 attempts moves it to the dead-letter queue
 // QUEUE.dlq. A [Verdict] changes this. A message stays leased as long as its handler runs.
 //
-// The concurrency is the number of handlers that run in parallel, 1 to 100,000. If they take only a few milliseconds, use
-// 10 or more, because each fetches its next message after it has finished the last one. With several cells, the
-// concurrency is divided among them, and must be at least their number.
+// The concurrency is the number of handlers that run in parallel, 1 to 100,000. While jobs are short, the consumer also
+// prefetches about 10 ms of work. With several cells, the concurrency is divided among them, and must be at least their
+// number.
 //
 // The context of a handler does not end with ctx, so that the handler can finish. It ends for the reasons that [StopReason]
 // lists, one of which is Options.ShutdownTimeout.
@@ -85,6 +86,8 @@ func (c *Client) Consume(ctx context.Context, queue string, concurrency int, han
 			concurrency: parts[index],
 			handler:     handler,
 			routing:     routing,
+			stop:        ctx.Done(),
+			prefetches:  ctx.Value(drain.Key{}) == nil,
 			running:     map[string]*task{},
 			acked:       map[string]*proto.Done{},
 			bytesMax:    firstBatchBytes,
@@ -92,7 +95,7 @@ func (c *Client) Consume(ctx context.Context, queue string, concurrency int, han
 		consumer.news = sync.NewCond(&consumer.mutex)
 		ended := make(chan struct{})
 		defer close(ended)
-		go consumer.look(ctx.Done(), ended)
+		go consumer.look(ended)
 		err := consumer.consume()
 		consumer.end(err)
 		return err
@@ -107,8 +110,8 @@ type settlement struct {
 	sentMs      int64 // By the wall clock.
 }
 
-// consumer gives the broker credit for exactly as many messages as there are free handlers, so no message waits in the
-// client while another worker is idle.
+// consumer gives the broker credit for the free handlers and, while jobs are short, for the messages that prefetch asks for.
+// These become jobs only with a request, which reports their start and settles the jobs before them.
 type consumer struct {
 	client      *Client
 	cell        *cell
@@ -116,10 +119,13 @@ type consumer struct {
 	concurrency int
 	handler     Handler
 	routing     *routing
+	stop        <-chan struct{}
+	prefetches  bool
 
 	mutex      sync.Mutex
 	news       *sync.Cond // for the next request
 	stream     *stream
+	prefetch   prefetch
 	credit     int                    // Messages that the broker may still send over the stream.
 	running    map[string]*task       // By message ID, until they are acked, or the broker confirms their nack or release.
 	started    *task                  // The last one, until the broker knows.
@@ -128,6 +134,7 @@ type consumer struct {
 	settled    []*task                // To ack or nack with the next request.
 	failed     []*task                // To ack or nack again soon.
 	unanswered [][]settlement         // For each request.
+	sentAt     []time.Time            // When each of these requests was sent.
 	stalled    time.Duration          // Counted in timer ticks, so that a frozen process does not count.
 	isStopping bool
 	ignoring   int       // Handlers that still run although their messages are settled. They keep their slots.
@@ -221,6 +228,9 @@ func (c *consumer) finish(task *task, delivery *proto.Delivery, result report) {
 				"To abort a job, return an error", task, reason)
 		}
 		c.settle(task, result)
+		if !result.isFailed && c.prefetches {
+			c.prefetch.succeeded(task.worked, time.Now())
+		}
 	}
 }
 
@@ -330,8 +340,34 @@ func (c *consumer) awaitRequest(stream *stream) *proto.SubscribeRequest {
 	return nil
 }
 
+func (c *consumer) freeSlots() int {
+	return c.concurrency - len(c.running) - c.ignoring
+}
+
+// usePrefetched gives prefetched messages to the free handlers, and releases the others if they would wait for long.
+func (c *consumer) usePrefetched() {
+	c.isStopping = c.isStopping || isClosed(c.stop) // If a handler has ended the context, no job starts after it.
+	for len(c.prefetch.waiting) > 0 && c.freeSlots() > 0 && !c.isStopping {
+		c.deliver(c.prefetch.take())
+	}
+	// Deliveries that are on their way would overtake the released messages.
+	isQuiet := c.credit == 0 || len(c.unanswered) == 0
+	if c.isStopping || isQuiet && c.prefetch.isStale() {
+		c.releasePrefetched(nil)
+	}
+}
+
+// releasePrefetched releases the prefetched messages with these lease IDs, or all for nil.
+func (c *consumer) releasePrefetched(only map[string]bool) {
+	for _, delivery := range c.prefetch.remove(only) {
+		unwanted := report{isFailed: true, isReleased: true}
+		c.settled = append(c.settled, &task{report: unwanted, id: delivery.Message.Id, lease: delivery, isSettled: true, isLost: true})
+	}
+}
+
 // nextRequest returns what the broker must know now, as far as it fits, or nil if there is nothing.
 func (c *consumer) nextRequest() *proto.SubscribeRequest {
+	c.usePrefetched()
 	now := time.Now()
 	settle := &proto.SettleRequest{}
 	var nacked, extended, acked, released []settlement
@@ -376,7 +412,7 @@ func (c *consumer) nextRequest() *proto.SubscribeRequest {
 	// The broker answers in this order.
 	if answers := append(append(append(nacked, extended...), acked...), released...); len(answers) > 0 {
 		request.Settle = settle
-		c.unanswered = append(c.unanswered, answers)
+		c.unanswered, c.sentAt = append(c.unanswered, answers), append(c.sentAt, now)
 	}
 	if c.started != nil {
 		// If the process now crashes, only the messages that were started count as failed attempts.
@@ -384,7 +420,7 @@ func (c *consumer) nextRequest() *proto.SubscribeRequest {
 		c.started = nil
 	}
 	// Credit comes last, or the broker could deliver messages that later requests settle.
-	free := c.concurrency - len(c.running) - c.ignoring - c.credit
+	free := c.freeSlots() + c.prefetch.wanted(now) - len(c.prefetch.waiting) - c.credit
 	if free > 0 && !c.isStopping && size < requestBytes && c.unconfirmed() < unconfirmedMax+2*c.concurrency {
 		request.Credit = uint64(free)
 		c.credit += free
@@ -441,19 +477,30 @@ func (c *consumer) receive(response *proto.SubscribeResponse) *Error {
 		c.reconnect(err.message)
 		return err
 	}
-	failedBefore := len(c.failed)
+	failedBefore, hasPaused := len(c.failed), false
+	isAhead := len(c.prefetch.waiting) > c.freeSlots()
 	for _, settled := range response.Settled {
 		for i, sent := range c.unanswered[0] {
+			hasPaused = hasPaused || sent.task.verdict != nil && sent.task.verdict.Kind == KindPause
 			c.answered(sent, i, settled)
 		}
-		c.unanswered = c.unanswered[1:]
+		c.prefetch.answered(time.Since(c.sentAt[0]))
+		c.unanswered, c.sentAt = c.unanswered[1:], c.sentAt[1:]
 	}
 	if len(response.Settled) > 0 && len(c.failed) == failedBefore {
 		c.stalled = 0
 	}
+	if hasPaused && isAhead {
+		c.releasePrefetched(nil) // The pause may apply to them.
+	}
 	for _, delivery := range response.Deliveries {
 		c.credit--
-		c.deliver(delivery)
+		before := c.running[delivery.Message.Id]
+		if _, isAcked := c.acked[delivery.Message.Id]; isAcked || before != nil && !before.isSettled {
+			c.deliver(delivery) // It needs no handler.
+		} else {
+			c.prefetch.add(delivery)
+		}
 	}
 	if len(response.Stopped) > 0 {
 		c.stopJobs(response.Stopped)
@@ -468,6 +515,7 @@ func (c *consumer) stopJobs(leaseIDs [][]byte) {
 	for _, id := range leaseIDs {
 		isStopped[string(id)] = true
 	}
+	c.releasePrefetched(isStopped)
 	for _, task := range c.running {
 		if isStopped[string(task.lease.LeaseId)] {
 			task.stop(StopCancelled)
@@ -488,9 +536,6 @@ func (c *consumer) deliver(delivery *proto.Delivery) {
 			before.stop(StopLeaseLost)
 			c.resume(before)
 		}
-	} else if c.isStopping { // Other workers need not wait for the last jobs of this one.
-		unwanted := report{isFailed: true, isReleased: true}
-		c.settled = append(c.settled, &task{report: unwanted, id: id, lease: delivery, isSettled: true, isLost: true})
 	} else {
 		task := newTask(delivery)
 		if delivery.Message.Tenant == "" {
@@ -577,7 +622,8 @@ func (c *consumer) refused(sent settlement) {
 
 // look stops the consumer when its context ends. It looks regularly for leases to extend, handlers to stop, and
 // settlements to repeat or to give up.
-func (c *consumer) look(stop, ended <-chan struct{}) {
+func (c *consumer) look(ended <-chan struct{}) {
+	stop := c.stop
 	ticker := time.NewTicker(lookTime)
 	defer ticker.Stop()
 	var tooLate <-chan time.Time
@@ -602,6 +648,7 @@ func (c *consumer) look(stop, ended <-chan struct{}) {
 			} else if c.stalled += lookTime; c.stalled >= max(c.client.options.Timeout, stalledTimeMin) {
 				c.reconnect("the broker has not responded to acks or lease extensions for " + c.stalled.String())
 			}
+			c.prefetch.tick++
 			c.settled = append(c.settled, c.failed...)
 			c.failed = nil
 			for _, task := range c.running {
@@ -701,7 +748,8 @@ func (c *consumer) leaveStream() bool {
 		}
 	}
 	c.settled = append(append(again, c.failed...), c.settled...)
-	c.failed, c.unanswered = nil, nil
+	c.failed, c.unanswered, c.sentAt = nil, nil, nil
+	c.releasePrefetched(nil) // After a leader change, they would stay leased.
 	for _, task := range c.running {
 		task.extendAt = time.Time{}
 		if !task.isSettled && (c.started == nil || c.started.startedAt.Before(task.startedAt)) {

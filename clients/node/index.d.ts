@@ -731,8 +731,8 @@ export class Client {
    * If the queue does not exist, the consumer logs a warning and waits for it. It also warns about a job type that
    * belongs to another queue.
    *
-   * `concurrency` is the number of handlers that run in parallel, 1 to 10,000, by default 1. If they take only a few
-   * milliseconds, use 10 or more, because each fetches its next message after it has finished the last one.
+   * `concurrency` is the number of handlers that run in parallel, 1 to 10,000, by default 1. While jobs are short, the
+   * consumer also prefetches about 10 ms of work.
    * With several cells, it is divided among them, and must be at least their number, which is then the default.
    */
   consume<T>(queue: string, handler: Handler<T>, options?: { concurrency?: number }): Consumer;

@@ -20,6 +20,7 @@ import (
 	"time"
 
 	"example.com/vez"
+	"example.com/vez/internal/drain"
 )
 
 const (
@@ -165,7 +166,7 @@ func (b *Broker) Drain(t testing.TB, queue string, handler vez.Handler) int {
 	ended := make(chan error, 1)
 	go func() {
 		defer stop()
-		ended <- b.Client.Consume(ctx, queue, 1, counted)
+		ended <- b.Client.Consume(context.WithValue(ctx, drain.Key{}, true), queue, 1, counted)
 	}()
 	hasWork, err := b.hasWork(queue)
 	for ; hasWork && ctx.Err() == nil; hasWork, err = b.hasWork(queue) {

@@ -13,6 +13,7 @@ const { VezError, invalidResponse, isHarmless, warnerOf } = require('./errors.js
 const { fromJson } = require('./job.js');
 const { addHeaders, encode, encodeFollowUp, messageOf, outboxRow } = require('./message.js');
 const { checkMiddleware, withMiddleware } = require('./middleware.js');
+const { NO_PREFETCH } = require('./prefetch.js');
 const { Publisher } = require('./publisher.js');
 const { foreignTypes } = require('./route.js');
 const settingsOf = require('./settings.js');
@@ -325,8 +326,9 @@ class Client {
       );
     }
     const run = withMiddleware(this.#middleware, (job, effects) => handle(handler, job, effects));
+    const settings = { shutdownTimeoutMs: this.#shutdownTimeoutMs, prefetches: !options[NO_PREFETCH] };
     const consumers = this.#cells.divide(concurrency).map(([cell, part]) => {
-      const consumer = new Consumer(cell, queue, run, { ...this.#worker, concurrency: part }, this.#shutdownTimeoutMs);
+      const consumer = new Consumer(cell, queue, run, { ...this.#worker, concurrency: part }, settings);
       this.#consumers.add(consumer);
       this.#watch(consumer);
       return consumer;

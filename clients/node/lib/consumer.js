@@ -9,6 +9,7 @@ const { Backoff, REJECTED, SAFE_REQUEST_BYTES, takeBatch } = require('./connecti
 const { describe, invalidResponse, isHarmless, ofFailure } = require('./errors.js');
 const { finished } = require('./finished.js');
 const { Effects, Stopped, jobOf, verdictOf } = require('./job.js');
+const { Prefetch } = require('./prefetch.js');
 const { root } = require('./protocol.js');
 const { traceProcess } = require('./telemetry.js');
 const validate = require('./validate.js');
@@ -111,6 +112,7 @@ class Work {
   done = undefined; // the result and the messages of an ack
   verdict = undefined;
   used = {};
+  workedMs = 0;
   stopReason = undefined; // the first one, except that any other replaces lease_lost
   graceEndsAt = Infinity;
   isGivenUp = false; // whether the message was settled while the handler still ran
@@ -118,7 +120,6 @@ class Work {
   #isTimed;
   #isLastAttempt;
   #startedAt = performance.now();
-  #workedMs = 0;
   #progress; // what the broker has, or was last sent
   #progressAt = 0;
   #owesProgress = false;
@@ -181,7 +182,6 @@ class Work {
   }
 
   begin() {
-    this.isPending = this.isWaiting = false;
     this.#startedAt = performance.now();
   }
 
@@ -207,8 +207,9 @@ class Work {
 
   extended(ageMs = 0) {
     // The other half of the lease is for delays.
-    this.extendAt = performance.now() + Math.min(this.visibilityMs / 2, EXTEND_MS) - ageMs;
-    this.expiresAt = performance.now() + this.visibilityMs - ageMs;
+    const grantedAt = performance.now() - ageMs;
+    this.extendAt = grantedAt + Math.min(this.visibilityMs / 2, EXTEND_MS);
+    this.expiresAt = grantedAt + this.visibilityMs;
   }
 
   get #hasNewProgress() {
@@ -240,22 +241,24 @@ class Work {
     this.isLate = this.expiresAt < performance.now();
     this.error = error !== undefined && this.type ? `[${this.type}] ${error}` : error;
     this.isReleased = this.isPending || (error !== undefined && ['shutdown', 'lease_lost'].includes(this.stopReason));
-    this.bytes = 64 + Buffer.byteLength(JSON.stringify([this.error, this.stackTrace, this.used, this.verdict]));
+    const isPlainAck = error === undefined && Object.keys(this.used).length === 0;
+    const details = isPlainAck ? '' : JSON.stringify([this.error, this.stackTrace, this.used, this.verdict]);
+    this.bytes = 64 + Buffer.byteLength(details);
     this.bytes += this.done ? Done.encode(this.done).len : 0; // at most, in a request
-    this.#workedMs = Math.ceil(performance.now() - this.#startedAt);
+    this.workedMs = performance.now() - this.#startedAt;
   }
 
   /** Returns the common fields of an ack and a nack. */
   report() {
-    return { leaseId: this.leaseId, used: this.used, ...(this.#isTimed && { workedMs: this.#workedMs }) };
+    return { leaseId: this.leaseId, used: this.used, workedMs: this.#isTimed ? Math.ceil(this.workedMs) : undefined };
   }
 }
 
 /**
  * A running consumer of one queue in one cell.
  *
- * The broker gets credit for exactly as many messages as there are free handlers, so no message waits in the client
- * while another worker is idle.
+ * The broker gets credit for the free handlers and, while jobs are short, for the messages that `Prefetch` asks for.
+ * These become jobs only with a request, which reports their start and settles the jobs before them.
  */
 class Consumer {
   #cell;
@@ -263,6 +266,8 @@ class Consumer {
   #run; // Calls the middleware and the handler.
   #worker;
   #concurrency;
+  #prefetches;
+  #prefetch = new Prefetch();
   #requestBytesMax = SAFE_REQUEST_BYTES; // Until the broker has stated its limit.
   #shutdownTimeoutMs;
   #stream;
@@ -273,19 +278,21 @@ class Consumer {
   #acked = new Map(); // Messages and results of acks that are unconfirmed or came too late, by message ID.
   #settled = []; // To ack or nack with the next request.
   #failed = []; // To ack or nack again soon.
-  #unwanted = []; // Leases to release, because they arrived during the shutdown.
+  #unwanted = []; // Leases to release, of messages that will not start here.
   #unanswered = []; // For each request: `{ work, leaseId, isExtension, sentAt }` in the order of the results.
+  #sentAt = []; // When each of these requests was sent.
   #stalledMs = 0; // Counted in timer ticks, so that a blocked event loop does not count.
   #isSending = false;
   #stopAt = Infinity; // When running handlers get the stop signal.
   #endAt = Infinity; // When settlements that are not answered are given up.
 
-  constructor(cell, queue, run, worker, shutdownTimeoutMs) {
+  constructor(cell, queue, run, worker, { shutdownTimeoutMs, prefetches }) {
     this.#cell = cell;
     this.#queue = queue;
     this.#run = run;
     this.#worker = worker;
     this.#concurrency = worker.concurrency;
+    this.#prefetches = prefetches;
     this.#shutdownTimeoutMs = shutdownTimeoutMs;
     const timer = setInterval(() => this.#look(), LOOK_MS);
     this.ended = this.#consume().finally(() => clearInterval(timer));
@@ -316,6 +323,10 @@ class Consumer {
     return this.#stopAt !== Infinity;
   }
 
+  get #freeSlots() {
+    return this.#concurrency - this.#running.size - this.#strays;
+  }
+
   /** Jobs whose handlers have not finished. */
   get #unfinished() {
     return [...this.#running.values()].filter((work) => !work.isSettled);
@@ -335,7 +346,7 @@ class Consumer {
    */
   #start(work) {
     if (work.mayStart && !(work.isWaiting && this.#isStopping)) {
-      work.begin();
+      work.isPending = work.isWaiting = false;
       this.#work(work);
     } else if (work.stopReason || this.#isStopping) {
       if (work.stopReason === 'lease_lost') {
@@ -361,14 +372,20 @@ class Consumer {
   async #work(work) {
     let error = 'OpenTelemetry failed before the job started';
     let done;
-    await traceProcess(work.job, async (onFailure) => {
+    const attempt = async (onFailure) => {
       try {
+        work.begin(); // Starting a span does not count towards the timeout.
         ({ done } = await caller.run({ consumer: this, work }, this.#run, work.job, work.effects));
         error = undefined;
       } catch (thrown) {
         error = this.#failure(work, thrown, onFailure);
       }
-    }).catch((thrown) => this.#warn(`cannot trace message ${work.label}: ${describe(thrown, ERROR_CHARS)}`));
+    };
+    try {
+      await traceProcess(work.job, attempt);
+    } catch (thrown) {
+      this.#warn(`cannot trace message ${work.label}: ${describe(thrown, ERROR_CHARS)}`);
+    }
     if (work.isGivenUp) {
       this.#strays--;
       this.#send();
@@ -388,6 +405,9 @@ class Consumer {
     }
     work.done = done;
     this.#settle(work, error);
+    if (error === undefined && this.#prefetches) {
+      this.#prefetch.succeeded(work.workedMs, performance.now());
+    }
   }
 
   /** Logs what a handler has thrown, notes its verdict, and returns the text for the broker. */
@@ -503,12 +523,26 @@ class Consumer {
     if (!this.#stream) {
       return;
     }
+    this.#usePrefetched();
     for (let request = this.#nextRequest(); Object.keys(request).length > 0; request = this.#nextRequest()) {
-      this.#stream.send({ ...request, clientTimeMs: Date.now() });
+      request.clientTimeMs = Date.now();
+      this.#stream.send(request);
     }
     // A rejected ack with messages still needs the stream for its nack.
     if (this.#isStopping && this.#running.size === 0 && !this.#unconfirmed.some(({ done }) => done)) {
       this.#stream.end(); // The broker answers all requests, and releases what is still on its way.
+    }
+  }
+
+  /** Gives prefetched messages to the free handlers, and releases the others if they would wait for long. */
+  #usePrefetched() {
+    while (this.#prefetch.size > 0 && this.#freeSlots > 0 && !this.#isStopping) {
+      this.#deliver(this.#prefetch.take());
+    }
+    // Deliveries that are on their way would overtake the released messages.
+    const isQuiet = this.#credit === 0 || this.#unanswered.length === 0;
+    if (this.#isStopping || (isQuiet && this.#prefetch.isStale)) {
+      this.#unwanted.push(...this.#prefetch.remove());
     }
   }
 
@@ -545,10 +579,11 @@ class Consumer {
           ...work.report(),
         })),
         extends: extensions,
-        done: acked.map((work) => ({ ...work.done, ...work.report() })),
+        done: acked.map((work) => Object.assign(work.report(), work.done)),
         releases,
       };
       const sentAt = Date.now();
+      this.#sentAt.push(now);
       this.#unanswered.push(
         [...nacked, ...due, ...acked, ...released].map((work) => ({
           work,
@@ -563,12 +598,13 @@ class Consumer {
       request.started = this.#started.leaseId;
       this.#started = undefined;
     }
-    const free = this.#concurrency - this.#running.size - this.#strays - this.#credit;
+    const free = this.#freeSlots + this.#prefetch.wanted(now) - this.#prefetch.size - this.#credit;
     const unconfirmed = this.#unanswered.reduce(
       (sum, { length }) => sum + length,
       this.#failed.length + this.#settled.length,
     );
-    if (free > 0 && !this.#isStopping && unconfirmed < UNCONFIRMED_MAX + 2 * this.#concurrency) {
+    const mayGrant = !this.#isStopping && this.#unwanted.length === 0; // Releases go first, to keep the order.
+    if (free > 0 && mayGrant && unconfirmed < UNCONFIRMED_MAX + 2 * this.#concurrency) {
       request.credit = free;
       this.#credit += free;
     }
@@ -596,10 +632,13 @@ class Consumer {
 
   #receive({ settled, deliveries, stopped }) {
     const failedBefore = this.#failed.length;
+    let hasPaused = false;
     for (const { results, failure, failures } of settled) {
+      this.#prefetch.answered(performance.now() - this.#sentAt.shift());
       for (const [index, { work, leaseId, isExtension, sentAt }] of this.#unanswered.shift().entries()) {
         const isRefused = ['SETTLE_STATUS_LEASE_LOST', 'SETTLE_STATUS_NOT_FOUND'].includes(results[index]);
         if (!isExtension) {
+          hasPaused ||= work.verdict?.verdict === 'pause';
           this.#answered(work, results[index], failure ?? failures.find((each) => each.index === index)?.failure);
         } else if (isRefused && leaseId === work.leaseId && !work.isSettled) {
           this.#lose(work); // The job may still finish: the broker accepts its ack if nobody else has it.
@@ -616,9 +655,16 @@ class Consumer {
     if (settled.length > 0 && this.#failed.length === failedBefore) {
       this.#stalledMs = 0;
     }
+    if (hasPaused) {
+      this.#unwanted.push(...this.#prefetch.remove()); // The pause may apply to them.
+    }
     for (const delivery of deliveries) {
       this.#credit--;
-      this.#deliver(delivery);
+      if (this.#running.get(delivery.message.id)?.isSettled === false || this.#acked.has(delivery.message.id)) {
+        this.#deliver(delivery); // It needs no handler.
+      } else {
+        this.#prefetch.add(delivery);
+      }
     }
     if (stopped.length > 0) {
       this.#cancel(new Set(stopped.map((leaseId) => leaseId.toString('hex'))));
@@ -628,6 +674,7 @@ class Consumer {
 
   /** Signals the jobs with these leases to stop. `#start` releases those that have not started. */
   #cancel(leaseIds) {
+    this.#unwanted.push(...this.#prefetch.remove((leaseId) => leaseIds.has(leaseId.toString('hex'))));
     for (const work of this.#unfinished.filter(({ leaseId }) => leaseIds.has(leaseId.toString('hex')))) {
       work.stop('cancelled');
       this.#resume(work);
@@ -644,8 +691,6 @@ class Consumer {
       this.#lose(before);
       before.lease(delivery); // The handler continues under the new lease.
       this.#started = before;
-    } else if (this.#isStopping) {
-      this.#unwanted.push(work.leaseId);
     } else {
       this.#running.set(work.id, work);
       this.#started = work;
@@ -700,6 +745,7 @@ class Consumer {
   /** Looks regularly for leases to extend, handlers to stop, settlements to repeat, and the end of a shutdown. */
   #look() {
     const now = performance.now();
+    this.#prefetch.tick();
     this.#unfinished.forEach((work) => this.#watch(work, now));
     if (this.#isStopping && this.#endAt === Infinity && this.#unfinished.length === 0) {
       this.#endAt = now + END_MS;
@@ -797,7 +843,8 @@ class Consumer {
     this.#settled.forEach((work) => (work.isRepeated = true));
     this.#failed = [];
     this.#unanswered = [];
-    this.#unwanted = [];
+    this.#sentAt = [];
+    this.#unwanted.push(...this.#prefetch.remove()); // After a leader change, they would stay leased.
     for (const work of this.#unfinished) {
       work.extendAt = 0;
       this.#started = work;

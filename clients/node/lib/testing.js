@@ -13,6 +13,7 @@ const { warnerOf } = require('./errors.js');
 const { finished } = require('./finished.js');
 const { Effects, Permanent, Stopped, jobOf, verdictOf } = require('./job.js');
 const { ON_CONFLICT, encode } = require('./message.js');
+const { NO_PREFETCH } = require('./prefetch.js');
 const validate = require('./validate.js');
 
 const START_MS = 60_000;
@@ -150,7 +151,7 @@ const broker = async (test, args = []) => {
     validate.handler(handler);
     let jobs = 0;
     let assertion;
-    const consumer = client.consume(queue, async (job) => {
+    const count = async (job) => {
       jobs++;
       try {
         return await finished(handler(job));
@@ -158,7 +159,8 @@ const broker = async (test, args = []) => {
         assertion ??= error?.name === 'AssertionError' || error?.matcherResult ? error : undefined; // Jest has the latter.
         throw error;
       }
-    });
+    };
+    const consumer = client.consume(queue, count, { [NO_PREFETCH]: true }); // The order must not depend on timing.
     try {
       for (const deadline = performance.now() + DRAIN_MS; await hasWork(printed.console, queue); await sleep(10)) {
         if (performance.now() > deadline) {

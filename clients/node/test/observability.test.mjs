@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict';
+import { once } from 'node:events';
 import { readFile } from 'node:fs/promises';
 import { test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -149,4 +150,22 @@ test('one trace leads from a request through a chain', async (t) => {
   assert.deepEqual([descriptor.name, descriptor.unit], ['messaging.process.duration', 's']);
   const errors = dataPoints.map(({ attributes }) => [attributes['messaging.vez.job.type'], attributes['error.type']]);
   assert.deepEqual(Object.fromEntries(errors), { first: undefined, second: 'RangeError' });
+});
+
+test('starts the timeout of a job after its span', async (t) => {
+  logOf(t);
+  const queue = await createQueue({ maxAttempts: 1, timeoutMs: 500 });
+  const client = clientOf(t);
+  await client.publish(queue, '');
+  let readyAt;
+  const onStart = () => {
+    Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 500); // A slow span processor.
+    readyAt = performance.now();
+  };
+  trace.setGlobalTracerProvider(new BasicTracerProvider({ spanProcessors: [{ onStart, onEnd() {} }] }));
+  t.after(() => trace.disable());
+  const stoppedAt = await new Promise((resolve) =>
+    client.consume(queue, (job) => once(job.stop, 'abort').then(() => resolve(performance.now()))),
+  );
+  assert.ok(stoppedAt - readyAt >= 500);
 });

@@ -230,3 +230,30 @@ def test_one_trace_leads_from_a_request_through_a_chain(python):
         client.close()
         """
     assert "send() failed" in python(program).finish()
+
+
+def test_timeout_starts_after_the_span(python):
+    program = python("""
+        from opentelemetry import trace
+        from opentelemetry.sdk.trace import SpanProcessor, TracerProvider
+
+        class Slow(SpanProcessor):
+            def on_start(self, span, parent_context=None):
+                time.sleep(0.5)
+                self.ready_at = time.monotonic()
+
+        def handle(job):
+            job.stop.wait()
+            print(job.stop_reason, time.monotonic() - slow.ready_at >= 0.5)
+            consumer.stop()
+
+        client.declare_queue(queue, timeout=0.5)
+        client.publish(queue, b"")
+        provider, slow = TracerProvider(), Slow()
+        provider.add_span_processor(slow)
+        trace.set_tracer_provider(provider)
+        consumer = client.consume(queue, handle)
+        consumer.wait()
+    """)
+    program.await_output("timeout True")
+    program.finish()

@@ -340,8 +340,8 @@ class Client:
                 thread, the attempt fails. If the message has ``keep``, any other value is stored as its result: at most
                 64 KiB of JSON. A result that cannot be stored makes the message a dead letter. To handle several
                 job types of this queue, pass a `route`.
-            concurrency: number of handlers that run in parallel, 1 to 1,000; by default 1. If they take only a few
-                milliseconds, use 10 or more, because each fetches its next message after it has finished the last one.
+            concurrency: number of handlers that run in parallel, 1 to 1,000; by default 1. While jobs are short, the
+                consumer also prefetches about 10 ms of work.
                 With several cells, it is divided among them, and must be at least their number, which is the default.
         """
         _handler.validate(handler, is_async=False)

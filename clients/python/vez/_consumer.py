@@ -22,6 +22,7 @@ from ._cells import Cell
 from ._connection import REJECTED, Backoff, Stream
 from ._handler import Outcome, label, log_fields, truncate
 from ._job import Job, Permanent, StopReason, StopSignal, job_of
+from ._prefetch import Prefetch
 from ._proto import service_pb2
 from ._runners import Done, Runner
 
@@ -108,7 +109,7 @@ class _Attempt:
         self.verdict: dict[str, Any] = {}  # The field of the nack.
         self.times_sent = 0  # of the settlement
         self._is_timed = delivery.timed
-        self._started = time.monotonic()
+        self.started_at = time.monotonic()
         self.is_pending = False  # Whether the job is accepted, but its handler has not been called.
         self.waiting: Job | None = None  # The job, while it waits for an extension to confirm its lease.
         self._report: dict[str, Any] = {}
@@ -142,12 +143,12 @@ class _Attempt:
         return self.stop_reason is None and 0 < self.start_by_ms - _wall_ms() <= self.visibility_ms
 
     def begin(self) -> None:
-        self._started = time.monotonic()
+        self.started_at = time.monotonic()
         self.is_pending = False
 
     @property
     def timeout_at(self) -> float:
-        return math.inf if self.is_pending else self._started + self._limits.timeout
+        return self._limits.called_at + self._limits.timeout
 
     @property
     def is_timeout_an_error(self) -> bool:
@@ -187,7 +188,7 @@ class _Attempt:
         self._owes_progress = outcome.verdict != "ack" and self.has_new_progress
         self._report = {"used": outcome.used}
         if self._is_timed:
-            self._report["worked_ms"] = int(1000 * (time.monotonic() - self._started)) + 1
+            self._report["worked_ms"] = int(1000 * (time.monotonic() - self.started_at)) + 1
         if outcome.verdict == "ack":
             self.settlement = "ack"
         elif self.is_pending or self.stop_reason in ("shutdown", "lease_lost"):  # The failure is not the job's fault.
@@ -224,8 +225,7 @@ class _Attempt:
 class Consumer:
     """A running consumer of one queue, created by :meth:`vez.Client.consume`.
 
-    The broker gets credit for exactly as many messages as there are free handlers. So no message waits in the client
-    while another worker has nothing to do.
+    The broker gets credit for the free handlers and, while jobs are short, for about 10 ms of further work.
     """
 
     def __init__(
@@ -250,16 +250,18 @@ class Consumer:
         self._stream_number = 0
         self._stalled_seconds = 0.0  # Counted in timer ticks, so that a frozen process does not count.
         self._credit = 0  # Messages that the broker may still send over the stream.
+        self._prefetch = Prefetch()
         self._running: dict[str, _Attempt] = {}  # By message ID, until it is acked, or the broker confirms its return.
         self._started: _Attempt | None = None  # The last one, until the broker knows.
         self._acked: dict[str, Outcome] = {}  # By message ID, if the ack is not confirmed, or came too late.
         self._request_bytes_max = _SETTLE_BYTES  # Until the broker has stated its limit.
         self._settled: list[_Attempt] = []  # To settle with the next request.
         self._failed: list[_Attempt] = []  # To settle again soon.
-        self._unwanted: list[bytes] = []  # Leases to release, of messages that arrived after stop().
+        self._unwanted: list[bytes] = []  # Leases to release, of messages that will not start here.
         # For each request, its settlements in the order of their results: the attempt, and for an extension its lease
         # and when it was sent.
         self._unanswered: deque[list[tuple[_Attempt, tuple[bytes, int] | None]]] = deque()
+        self._sent_at: deque[float] = deque()  # When each of these requests was sent.
         self._stop_at = math.inf  # When running handlers get the stop signal.
         self._end_at = math.inf  # When settlements that are not answered are given up.
         self._ignoring = 0  # Handlers that still run although their messages are settled. They keep their slots.
@@ -366,6 +368,9 @@ class Consumer:
                 self._news.notify_all()
                 return
             self._settle(attempt, outcome)
+            if outcome.verdict == "ack" and self._runner.prefetches:
+                now = time.monotonic()
+                self._prefetch.succeeded(now - attempt.started_at, now)
         if attempt.stop_reason == "cancelled" and attempt.publishes:
             return  # The broker's answer is logged.
         if outcome.verdict == "ack" and attempt.stop_reason:
@@ -446,6 +451,10 @@ class Consumer:
         attempt.stop_reason = None  # The handler has finished, so even a shutdown must not release the message.
         self._settle(attempt, Outcome("permanent", used=attempt.outcome.used, _text=text))
 
+    @property
+    def _free_slots(self) -> int:
+        return self._concurrency - len(self._running) - self._ignoring
+
     def _busy(self) -> list[_Attempt]:
         """Returns the attempts whose handler is running."""
         return [each for each in self._running.values() if not each.settlement]
@@ -469,8 +478,21 @@ class Consumer:
             request.client_time_ms = _wall_ms()
             yield request
 
+    def _use_prefetched(self) -> None:
+        """Gives prefetched messages to the free handlers, and releases the others if they would wait for long.
+
+        Only a request does this, so that it reports their start, and settles the jobs before them.
+        """
+        while self._prefetch and self._free_slots > 0 and not self._is_stopping:
+            self._deliver(self._prefetch.take())
+        # Deliveries that are on their way would overtake the released messages.
+        is_quiet = not self._credit or not self._unanswered
+        if self._is_stopping or (is_quiet and self._prefetch.is_stale):
+            self._unwanted += self._prefetch.remove()
+
     def _next_request(self) -> service_pb2.SubscribeRequest:
         """Returns a request with all that the broker must know now. It is empty if there is nothing."""
+        self._use_prefetched()
         now = time.monotonic()
         count = max(1, bisect(list(accumulate(each.size for each in self._settled)), _SETTLE_BYTES))
         settled, due, extensions, size = [], [], [], 0
@@ -495,6 +517,7 @@ class Consumer:
             request.settle.done.extend(each.ack() for each in acked)
             request.settle.releases.extend([each.lease_id for each in released] + self._unwanted)
             sent_ms = _wall_ms()
+            self._sent_at.append(now)
             self._unanswered.append(
                 [(each, None if each in sent else (each.lease_id, sent_ms)) for each in nacked + due + acked + released]
             )
@@ -507,7 +530,7 @@ class Consumer:
             self._started = None
         unconfirmed = sum(map(len, self._unanswered)) + len(self._failed) + len(self._settled)
         if not self._is_stopping and unconfirmed < _UNCONFIRMED_MAX + 2 * self._concurrency:
-            request.credit = max(0, self._concurrency - len(self._running) - self._ignoring - self._credit)
+            request.credit = max(0, self._free_slots + self._prefetch.wanted(now) - len(self._prefetch) - self._credit)
             self._credit += request.credit
         return request
 
@@ -529,21 +552,31 @@ class Consumer:
         return None
 
     def _receive(self, response: service_pb2.SubscribeResponse) -> None:
-        failed_before = len(self._failed)
+        failed_before, has_paused = len(self._failed), False
+        is_ahead = len(self._prefetch) > self._free_slots
         for settled in response.settled:
+            self._prefetch.answered(time.monotonic() - self._sent_at.popleft())
             for index, (attempt, extended) in enumerate(self._unanswered.popleft()):
                 status = service_pb2.SETTLE_STATUS_FAILED if settled.HasField("failure") else settled.results[index]
                 if extended is None:
+                    has_paused |= "pause" in attempt.verdict
                     failure = next((each.failure for each in settled.failures if each.index == index), settled.failure)
                     self._answered(attempt, status, failure)
                 elif extended[0] == attempt.lease_id and not attempt.settlement:
                     self._extension_answered(attempt, status, sent_ms=extended[1])
         if response.settled and len(self._failed) == failed_before:
             self._stalled_seconds = 0
+        if has_paused and is_ahead:
+            self._unwanted += self._prefetch.remove()  # The pause may apply to them.
         for delivery in response.deliveries:
             self._credit -= 1
-            self._deliver(delivery)
+            before = self._running.get(delivery.message.id)
+            if (before and not before.settlement) or delivery.message.id in self._acked:
+                self._deliver(delivery)  # It needs no handler.
+            else:
+                self._prefetch.add(delivery)
         if stopped := set(response.stopped):
+            self._unwanted += self._prefetch.remove(stopped)
             for attempt in self._busy():
                 if attempt.lease_id in stopped:
                     self._signal(attempt, "cancelled")
@@ -562,14 +595,12 @@ class Consumer:
             self._lost(before)
             before.lease(delivery)  # The handler continues under the new lease.
             self._started = before
-        elif not self._is_stopping:
+        else:
             self._running[attempt.id] = attempt
             self._started = attempt
             attempt.done = partial(self._finish, attempt)
             attempt.is_pending = True
             self._run(attempt, job)
-        else:
-            self._unwanted.append(delivery.lease_id)
 
     def _extension_answered(self, attempt: _Attempt, status: int, sent_ms: int) -> None:
         if status in _REFUSED:
@@ -645,6 +676,7 @@ class Consumer:
                     self._reconnect(
                         f"the broker has not responded to acks or lease extensions for {self._stalled_seconds:.0f} s"
                     )
+                self._prefetch.tick()
                 self._settled += self._failed
                 self._failed = []
                 if self._runner.has_ended:
@@ -739,6 +771,8 @@ class Consumer:
         self._settled = self._unconfirmed()
         self._failed = []
         self._unanswered.clear()
+        self._sent_at.clear()
+        self._unwanted += self._prefetch.remove()  # After a leader change, they would stay leased.
         for each in self._busy():
             each.extend_at = 0
             self._started = each

@@ -9,6 +9,7 @@ import inspect
 import logging
 import math
 import re
+import time
 import traceback
 from collections.abc import AsyncGenerator, Awaitable, Coroutine, Generator
 from concurrent.futures import Future
@@ -144,6 +145,7 @@ def run(handler: Handler, job: Job) -> Outcome:
     subject = f"Queue {job.queue}, message {label(job)}"  # The handler can change the job.
     fields = log_fields(job)
     with _telemetry.ProcessSpan(job) as span:
+        job._limits.called_at = time.monotonic()
         try:
             outcome = _succeeded(job, finish(handler(job), may_block=True))
         except BaseException as error:  # Also SystemExit: one message must not end a worker.
@@ -157,6 +159,7 @@ async def run_async(handler: Handler, job: Job) -> Outcome:
     subject = f"Queue {job.queue}, message {label(job)}"
     fields = log_fields(job)
     with _telemetry.ProcessSpan(job) as span:
+        job._limits.called_at = time.monotonic()
         try:
             outcome = _succeeded(job, await finish_async(handler(job)))
         except KeyboardInterrupt:
@@ -267,8 +270,8 @@ def _parse_retry_after(name: str, header: str) -> float | datetime:
     if re.fullmatch(r"[0-9]{1,8}(\.[0-9]+)?", header.strip()):  # A longer number is a Unix timestamp.
         return float(header)
     with suppress(TypeError, ValueError, OverflowError):
-        time = parsedate_to_datetime(header)
-        return time if time.tzinfo else time.replace(tzinfo=timezone.utc)
+        date = parsedate_to_datetime(header)
+        return date if date.tzinfo else date.replace(tzinfo=timezone.utc)
     raise ValueError(f"{name}: the Retry-After header must be a number of seconds or an HTTP date, not {header!r:.100}")
 
 

@@ -65,6 +65,7 @@ class AttemptLimits:
     timeout_ms: int
     type_timeout_ms: int = 0
     is_last_of_type: bool = False  # The broker does not know this, so the client must make a failure permanent.
+    called_at: float = math.inf  # When the handler was called, by the monotonic clock. This starts the timeout.
 
     @property
     def timeout(self) -> float:

@@ -23,6 +23,8 @@ current: contextvars.ContextVar[Runner | None] = contextvars.ContextVar("vez_run
 class Runner:
     """Runs the jobs of one consumer. No method blocks, and any thread may call them."""
 
+    prefetches = True  # False in tests, where the order of jobs must not depend on timing.
+
     def open(self, name: str, concurrency: int) -> None:
         """Prepares for jobs. Raises RuntimeError if the system has no more threads."""
 
@@ -71,6 +73,8 @@ class Threads(Runner):
 
 class CallingThread(Runner):
     """For tests, whose database transaction belongs to their thread."""
+
+    prefetches = False
 
     def __init__(self, handler: Handler) -> None:
         self._handler = handler
@@ -130,3 +134,7 @@ class Tasks(Runner):
     def _on_loop(self, action: Callable[[], object]) -> None:
         with suppress(RuntimeError):  # The loop is closed, which has_ended reports.
             self._loop.call_soon_threadsafe(action, context=self._context)
+
+
+class DrainingTasks(Tasks):
+    prefetches = False

@@ -25,7 +25,7 @@ from ._handler import Handler, Outcome
 from ._job import Job, Permanent, StopReason, StopSignal, job_of
 from ._message import Message
 from ._proto import service_pb2
-from ._runners import CallingThread
+from ._runners import CallingThread, DrainingTasks
 from ._status import Counts
 
 __all__ = ["Broker", "Outcome", "broker", "job", "run", "run_async"]
@@ -245,7 +245,7 @@ class Broker:
                 return await result if inspect.isawaitable(result) else result
 
         async with AsyncClient(self.address, api_key="", shutdown_timeout=1) as client:
-            client.consume(queue, count)
+            client._client._consume(queue, count, DrainingTasks, 1)
             await asyncio.to_thread(self._await_idle, queue)
         return jobs.result()
 

@@ -234,6 +234,7 @@ final class FuzzedBroker implements AutoCloseable {
     private Fault fault;
     private Supplier<Stream<Delivery>> jobs;
     private @Nullable Subscription latest;
+    private @Nullable String healedPayload;
     private int streams;
     private int requests;
     private int deliveries;
@@ -253,6 +254,7 @@ final class FuzzedBroker implements AutoCloseable {
     void heal(String payload) {
       synchronized (FuzzedBroker.this) {
         fault = Fault.NONE;
+        healedPayload = payload;
         jobs = () -> Stream.of(delivery(payload, Map.of()));
         if (latest != null) {
           latest.pending = jobs.get().iterator();
@@ -293,6 +295,10 @@ final class FuzzedBroker implements AutoCloseable {
                 settle.getAcksList().stream(), settle.getDoneList().stream().map(Done::getLeaseId))
             .forEach(lease -> queue.acks.add(payloadOf(lease)));
         settle.getNacksList().forEach(nack -> queue.nacks.put(payloadOf(nack.getLeaseId()), nack));
+        if (settle.getReleasesList().stream()
+            .anyMatch(lease -> payloadOf(lease).equals(queue.healedPayload))) {
+          pending = queue.jobs.get().iterator(); // It was prefetched while all handlers were busy.
+        }
         int count =
             settle.getAcksCount()
                 + settle.getNacksCount()
