@@ -58,6 +58,12 @@ final class AcceptedPositions implements AutoCloseable {
     return isFirstOfPage;
   }
 
+  /** Returns for how long the current page will be stored: never less than its earlier version. */
+  long lifetimeMillis(long nowMicros) {
+    long leftMicros = stored == null ? 0 : stored.checkMicros() - nowMicros;
+    return Math.max(retry.windowMillis(), Math.ceilDiv(leftMicros, 1_000));
+  }
+
   @Override
   public void close() {
     writePage();

@@ -89,7 +89,7 @@ final class Publisher {
         put(queue, message);
         boolean isNewPage = accepted != null && accepted.add(i, message.id());
         if (command.isBound()) {
-          countKeys(queue, message, isNewPage ? command.retry() : null);
+          countKeys(queue, message, isNewPage ? accepted : null);
           if (message.publication() instanceof Publication.Schedule) {
             queue.flowFor(message.tenant()).limits.noteBoundSchedule();
           }
@@ -222,7 +222,7 @@ final class Publisher {
    *
    * @param page the retry key, if the message has started a page of it
    */
-  private void countKeys(MessageQueue queue, NewMessage message, @Nullable RetryKey page) {
+  private void countKeys(MessageQueue queue, NewMessage message, @Nullable AcceptedPositions page) {
     if (!TenantStorage.isLimited(queue, message.tenant())) {
       return;
     }
@@ -231,7 +231,7 @@ final class Publisher {
       limits.addDedupKey(idempotencyKeys.windowMicros(queue) / 1_000);
     }
     if (page != null) {
-      limits.addDedupKey(page.windowMillis());
+      limits.addDedupKey(page.lifetimeMillis(group.logTimeMicros()));
     }
     if (message.publication() instanceof Publication.FollowUp) {
       limits.addDedupKey(CloseBatch.RETRY_WINDOW_MILLIS);

@@ -69,6 +69,17 @@ class BoundKeyLimitsTest {
   }
 
   @Test
+  void shouldUseTheLimitOfTheSourceIfTheDeadLetterQueueIsClosedToProducers() {
+    override(Target.ofQueue(DEAD), Settings.of(Setting.PER_TENANT_BACKLOG, 0));
+
+    timeOutBatches(BACKLOG - 1);
+    timeOutBatches(1);
+
+    assertThat(publish("acme", message(PublishOptions.NONE)))
+        .isEqualTo(full(BACKLOG, BacklogPart.DEAD_LETTERS));
+  }
+
+  @Test
   void shouldPostponeRunsUntilDeadLettersHaveRoom() {
     assertThat(publish("acme", schedule(10, PublishOptions.UNSET))).isNull();
     timeOutBatches(BACKLOG - 1);
@@ -167,6 +178,25 @@ class BoundKeyLimitsTest {
     assertThat(withRetryKey("r0")).as("a retry of an accepted request").isNull();
     node.scheduler.advanceMillis(40_000);
     assertThat(withRetryKey("more")).isNull();
+  }
+
+  /** Each version of a page stays in the store for as long as the first one. */
+  @Test
+  void shouldCountARetryKeyThatIsUsedAgainForItsLongestWindow() {
+    for (int i = 1; i < RECORDS / 1_000; i++) {
+      String prefix = i + "-";
+      publishAll("acme", 1_000, j -> keyed(prefix + j, REPLACE));
+    }
+    for (int i = 0; i < 1_000; i++) {
+      int position = i % 50;
+      RetryKey key = new RetryKey("r" + i / 50, position == 0 ? 600_000 : 1, List.of(position));
+      assertThat(rejection("acme", PublishInput.of(QUEUE, message(REPLACE), 1).with(key))).isNull();
+    }
+
+    node.scheduler.advanceMillis(60_000);
+
+    assertThat(node.store().image().all(RecordKey.Type.KEY_CHECK)).hasSize(RECORDS);
+    assertThat(withRetryKey("more")).isEqualTo(full(RECORDS, BacklogPart.KEYS));
   }
 
   @Test

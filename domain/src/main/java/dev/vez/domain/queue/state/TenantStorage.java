@@ -37,8 +37,10 @@ public final class TenantStorage {
     long max = queue.tenantSettings.backlogMax(tenant);
     MessageQueue next = isLimited(queue, tenant) ? queue.deadLetterQueue() : null;
     for (int i = 0; next != null && i < FairLimits.DEAD_LETTER_QUEUES_MAX; i++) {
-      max = isLimited(next, tenant) ? next.tenantSettings.backlogMax(tenant) : max;
       // A limit of 0 keeps producers out of a dead-letter queue. It must not close the source.
+      if (isLimited(next, tenant) && next.tenantSettings.backlogMax(tenant) > 0) {
+        max = next.tenantSettings.backlogMax(tenant);
+      }
       if (backlog(next, tenant) >= Math.max(1, max)) {
         return new BacklogFull(max, BacklogPart.DEAD_LETTERS);
       }
