@@ -3,6 +3,7 @@ package dev.vez.adapters.rocksdb;
 import dev.vez.adapters.rocksdb.database.Database;
 import dev.vez.adapters.rocksdb.database.Durability;
 import dev.vez.adapters.rocksdb.database.MutationWriter;
+import dev.vez.adapters.rocksdb.database.RecordCache;
 import dev.vez.adapters.rocksdb.database.RocksDbOptions;
 import dev.vez.adapters.rocksdb.database.RowReader;
 import dev.vez.adapters.rocksdb.database.SharedMemory;
@@ -90,6 +91,7 @@ final class RocksDbStateStore implements StateStore {
   private final MutationWriter mutationWriter;
   private final RowReader rows;
   private final WriteOptions writeOptions;
+  private final RecordCache cache;
 
   /** Used for the next write too, so that its buffer does not have to grow each time. */
   private WriteBatch target;
@@ -131,6 +133,7 @@ final class RocksDbStateStore implements StateStore {
     this.rows = new RowReader(database);
     this.writeOptions = new WriteOptions().setDisableWAL(reliesOnRaftLog);
     this.target = new WriteBatch();
+    this.cache = new RecordCache(rows);
   }
 
   @Override
@@ -159,6 +162,7 @@ final class RocksDbStateStore implements StateStore {
       }
       database.db().write(writeOptions, target);
       applied = write.position();
+      write.mutations().forEach(cache::apply);
       if (target.getDataSize() > REUSED_BYTES_MAX) {
         target.close();
         target = new WriteBatch();
@@ -243,17 +247,17 @@ final class RocksDbStateStore implements StateStore {
 
   @Override
   public Optional<LaneRecord> readLane(QueueId queue, String tenant, String lane) {
-    return read(RecordKey.Type.LANE, () -> rows.lane(new RecordKey.OfLane(queue, tenant, lane)));
+    return read(RecordKey.Type.LANE, () -> cache.lane(new RecordKey.OfLane(queue, tenant, lane)));
   }
 
   @Override
   public List<StateRecord> readLaneRecords(RecordKey.OfLanes from, int limit) {
-    return read(from.type(), () -> rows.laneRecords(from, limit));
+    return read(from.type(), () -> cache.laneRecords(from, limit));
   }
 
   @Override
   public Optional<UniqueKeyRecord> readUniqueKey(QueueId queue, String uniqueKey) {
-    return read(RecordKey.Type.UNIQUE_KEY, () -> rows.uniqueKey(queue, uniqueKey));
+    return read(RecordKey.Type.UNIQUE_KEY, () -> cache.uniqueKey(queue, uniqueKey));
   }
 
   @Override

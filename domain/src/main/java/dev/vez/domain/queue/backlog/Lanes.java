@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
  * turns, a blocked lane holds up nothing, and the scheduler still sees one flow for each tenant.
  *
  * <p>All other classes identify a message by its lane and its position there, whether or not it is
- * the front. Lanes use no heap between entries, and recovery does not read them.
+ * the front. Between entries, only the store has lanes, and recovery does not read them.
  */
 public final class Lanes {
   private record LaneOf(Flow flow, String name) {}
