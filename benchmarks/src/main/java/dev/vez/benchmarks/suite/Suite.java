@@ -73,6 +73,7 @@ public final class Suite extends BaseCommand {
           new LuaHook(),
           new TenantField(),
           new Handles(),
+          new FeatureCost(),
           new Memory(),
           new Compaction(),
           new TenantCardinality(),
@@ -115,7 +116,7 @@ public final class Suite extends BaseCommand {
   @Option(
       names = "--rounds",
       paramLabel = "N",
-      description = "Number of rounds of failover and of peers, 1 to 1000 (default: 5).")
+      description = "Rounds of failover, peers, features and warm_up, 1 to 1000 (default: 5).")
   private int rounds = 5;
 
   @Option(
