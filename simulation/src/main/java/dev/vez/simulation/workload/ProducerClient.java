@@ -75,10 +75,11 @@ final class ProducerClient {
   private final ClusterView cluster;
   private final Gateway gateway;
   private final Scenario scenario;
-  private @Nullable Connection connection;
 
-  /** The stream on which the current connection sends its messages; null if it makes calls. */
-  private @Nullable PublishSequence stream;
+  /** A connection has one API key, so the bound key has its own. */
+  private final Link ofAnyTenant = new Link();
+
+  private final Link ofBoundKey = new Link();
 
   /** The idempotency key of the last message with one, by queue. */
   private final Map<String, String> lastKeys = new HashMap<>();
@@ -207,21 +208,33 @@ final class ProducerClient {
   }
 
   private void send(SentMessage message) {
-    Connection current = connection;
+    Link link = linkOf(message);
+    Connection current = link.connection;
     if (current == null || !current.isOpen() || chance().oneIn(100)) {
       Endpoint node = cluster.nodeToCall();
       if (node == null) {
         return;
       }
       current = new Connection(world, node);
-      connection = current;
-      stream = chance().percent(50) ? new PublishSequence() : null;
+      link.connection = current;
+      link.stream = chance().percent(50) ? new PublishSequence() : null;
     }
     left--;
-    gateway.publish(current, stream, message, answer -> onAnswer(message, answer));
+    gateway.publish(current, link.stream, message, answer -> onAnswer(message, answer));
     if (!message.idempotencyKey().isEmpty() && chance().percent(REPEAT_PERCENT)) {
       repeatLater(message, chance().skewed(0, REPEAT_MICROS_MAX));
     }
+  }
+
+  private static final class Link {
+    @Nullable Connection connection;
+
+    /** The stream on which the connection sends its messages; null if it makes calls. */
+    @Nullable PublishSequence stream;
+  }
+
+  private Link linkOf(SentMessage message) {
+    return message.isBound() ? ofBoundKey : ofAnyTenant;
   }
 
   private void repeatLater(SentMessage message, long micros) {
@@ -281,7 +294,7 @@ final class ProducerClient {
   private void onAnswer(SentMessage message, AuditedAnswer answer) {
     if (answer != AuditedAnswer.ACCEPTED) {
       // Another node may accept the message.
-      connection = null;
+      linkOf(message).connection = null;
     }
     if (answer == AuditedAnswer.UNKNOWN && !message.idempotencyKey().isEmpty()) {
       repeatLater(message, chance().between(0, RETRY_MICROS_MAX));

@@ -141,7 +141,7 @@ record SentMessage(
     return queue.hasScript() && !isPoison && number % 2 == 0;
   }
 
-  private boolean isBound() {
+  boolean isBound() {
     return !tenant.isEmpty() && flow.tenant().equals(TenantPlan.BOUND_TENANT);
   }
 
