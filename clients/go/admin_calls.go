@@ -275,6 +275,22 @@ func (a Admin) PurgeMessages(ctx context.Context, request *vezpb.PurgeMessagesRe
 	return response, a.call(ctx, "PurgeMessages", request, response)
 }
 
+// EraseTenant permanently removes a tenant from all queues of all Raft groups: its messages in every state, dead
+// letters, schedules, batches, outcomes, lanes, pauses, keys for deduplication and settings. Revokes the
+// API keys that are bound to the tenant. Running jobs are told to stop, and their leases end at once.
+//
+// A message belongs to the tenant if its producer has named the tenant, or a script has chosen it. The call
+// reads all stored messages, so it may take long. After a timeout or UNAVAILABLE, repeat it until it
+// succeeds. With cells, call each cell.
+//
+// Requires admin permission for all queues.
+//
+// FAILED_PRECONDITION: another tenant is being erased.
+func (a Admin) EraseTenant(ctx context.Context, request *vezpb.EraseTenantRequest) (*vezpb.EraseTenantResponse, error) {
+	response := &vezpb.EraseTenantResponse{}
+	return response, a.call(ctx, "EraseTenant", request, response)
+}
+
 // ListLanes lists the lanes of a tenant, and what each of them waits for. A lane exists while it has a pending
 // message, a running job, a pause or a rate limit that has not recovered. Requires view permission for the
 // queue.

@@ -246,6 +246,21 @@ export interface AdminCalls {
   purgeMessages(request?: Input<PurgeMessagesRequest>): Promise<PurgeMessagesResponse>;
 
   /**
+   * Permanently removes a tenant from all queues of all Raft groups: its messages in every state, dead
+   * letters, schedules, batches, outcomes, lanes, pauses, keys for deduplication and settings. Revokes the
+   * API keys that are bound to the tenant. Running jobs are told to stop, and their leases end at once.
+   *
+   * A message belongs to the tenant if its producer has named the tenant, or a script has chosen it. The call
+   * reads all stored messages, so it may take long. After a timeout or UNAVAILABLE, repeat it until it
+   * succeeds. With cells, call each cell.
+   *
+   * Requires admin permission for all queues.
+   *
+   * FAILED_PRECONDITION: another tenant is being erased.
+   */
+  eraseTenant(request?: Input<EraseTenantRequest>): Promise<EraseTenantResponse>;
+
+  /**
    * Lists the lanes of a tenant, and what each of them waits for. A lane exists while it has a pending
    * message, a running job, a pause or a rate limit that has not recovered. Requires view permission for the
    * queue.
@@ -953,6 +968,33 @@ export type PurgeMessagesResponse = {
    * Number of removed messages.
    */
   purged: number;
+};
+
+export type EraseTenantRequest = {
+  /**
+   * Neither empty nor "default".
+   */
+  tenant: string;
+  /**
+   * Must repeat `tenant`, because an erasure cannot be undone.
+   */
+  confirm: string;
+};
+
+export type EraseTenantResponse = {
+  /**
+   * Number of removed messages, schedules and outcomes.
+   */
+  messages: number;
+  /**
+   * Number of revoked API keys.
+   */
+  apiKeys: number;
+  /**
+   * Whether new messages of the tenant kept arriving, so that some may remain. Stop its producers, and repeat
+   * the call.
+   */
+  stillActive: boolean;
 };
 
 export type ListLanesRequest = {

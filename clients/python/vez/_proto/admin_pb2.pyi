@@ -289,6 +289,24 @@ class DisableAuthenticationResponse(_message.Message):
     __slots__ = []
     def __init__(self) -> None: ...
 
+class EraseTenantRequest(_message.Message):
+    __slots__ = ["confirm", "tenant"]
+    CONFIRM_FIELD_NUMBER: _ClassVar[int]
+    TENANT_FIELD_NUMBER: _ClassVar[int]
+    confirm: str
+    tenant: str
+    def __init__(self, tenant: _Optional[str] = ..., confirm: _Optional[str] = ...) -> None: ...
+
+class EraseTenantResponse(_message.Message):
+    __slots__ = ["api_keys", "messages", "still_active"]
+    API_KEYS_FIELD_NUMBER: _ClassVar[int]
+    MESSAGES_FIELD_NUMBER: _ClassVar[int]
+    STILL_ACTIVE_FIELD_NUMBER: _ClassVar[int]
+    api_keys: int
+    messages: int
+    still_active: bool
+    def __init__(self, messages: _Optional[int] = ..., api_keys: _Optional[int] = ..., still_active: bool = ...) -> None: ...
+
 class ErrorGroup(_message.Message):
     __slots__ = ["count", "example", "first_ago_ms", "last_ago_ms", "pattern", "tenants"]
     COUNT_FIELD_NUMBER: _ClassVar[int]

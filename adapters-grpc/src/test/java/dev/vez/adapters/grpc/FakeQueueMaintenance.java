@@ -3,7 +3,9 @@ package dev.vez.adapters.grpc;
 import dev.vez.domain.command.ChangeBatch;
 import dev.vez.domain.command.ChangeMessage;
 import dev.vez.domain.command.ChangeSchedule;
+import dev.vez.domain.effect.TenantErased;
 import dev.vez.domain.id.MessageId;
+import dev.vez.domain.id.SweepId;
 import dev.vez.domain.queue.stats.LanePage;
 import dev.vez.domain.record.SweepTask;
 import dev.vez.ports.api.JobKey;
@@ -39,6 +41,12 @@ public final class FakeQueueMaintenance implements QueueMaintenance {
   public CompletionStage<Result<Long>> cancelAll(String queue, String tenant) {
 
     return CompletableFuture.completedStage(Result.accepted(8L));
+  }
+
+  @Override
+  public CompletionStage<Result<TenantErased>> eraseTenant(String tenant) {
+    return CompletableFuture.completedStage(
+        Result.accepted(new TenantErased(new SweepId(1, 0), tenant, 8, true)));
   }
 
   @Override

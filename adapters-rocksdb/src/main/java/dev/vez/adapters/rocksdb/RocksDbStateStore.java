@@ -60,6 +60,7 @@ final class RocksDbStateStore implements StateStore {
   private static final String BACKGROUND_ERRORS = "rocksdb.background-errors";
 
   private static final String MEMTABLE_BYTES = "rocksdb.cur-size-all-mem-tables";
+  private static final String FILE_BYTES = "rocksdb.live-sst-files-size";
 
   /** Free disk space that a checkpoint leaves for everything else that is written meanwhile. */
   private static final long SPARE_BYTES = 1 << 20;
@@ -90,6 +91,7 @@ final class RocksDbStateStore implements StateStore {
   private final NativeAccessGuard gate;
   private final MutationWriter mutationWriter;
   private final RowReader rows;
+  private final Scrubber scrubber;
   private final WriteOptions writeOptions;
   private final RecordCache cache;
 
@@ -131,6 +133,7 @@ final class RocksDbStateStore implements StateStore {
     this.gate = new NativeAccessGuard(name);
     this.mutationWriter = new MutationWriter(database);
     this.rows = new RowReader(database);
+    this.scrubber = new Scrubber(database, folder);
     this.writeOptions = new WriteOptions().setDisableWAL(reliesOnRaftLog);
     this.target = new WriteBatch();
     this.cache = new RecordCache(rows);
@@ -160,7 +163,9 @@ final class RocksDbStateStore implements StateStore {
       for (var mutation : write.mutations()) {
         mutationWriter.add(mutation, target);
       }
-      database.db().write(writeOptions, target);
+      synchronized (scrubber.logFiles) {
+        database.db().write(writeOptions, target);
+      }
       applied = write.position();
       write.mutations().forEach(cache::apply);
       if (target.getDataSize() > REUSED_BYTES_MAX) {
@@ -346,6 +351,43 @@ final class RocksDbStateStore implements StateStore {
   }
 
   /**
+   * Rewrites all files if a tenant was erased since the last time. Returns whether it did.
+   *
+   * @see dev.vez.ports.storage.StateStoreFactory#scrub
+   */
+  boolean scrub() {
+    if (!gate.tryEnter()) {
+      return false;
+    }
+    try {
+      long erasedIndex = failStop.hasFailed() ? 0 : rows.erasedIndex();
+      if (!scrubber.isDue(erasedIndex)) {
+        return false;
+      }
+      // A snapshot keeps the old files, and a compaction that fills the disk stops the store.
+      long neededBytes =
+          2 * database.db().getAggregatedLongProperty(FILE_BYTES)
+              + database.db().getAggregatedLongProperty(MEMTABLE_BYTES);
+      if (space.bytes() < neededBytes) {
+        LOG.warn(
+            "{} keeps the bytes of an erased tenant until the disk has {} bytes free",
+            name,
+            neededBytes);
+        return false;
+      }
+      scrubber.run(erasedIndex);
+      LOG.info("{} was rewritten without the records of erased tenants", name);
+      return true;
+    } catch (RocksDBException | DamagedRowException | IOException e) {
+      // If RocksDB has failed, the next write detects it.
+      LOG.warn("{} was not rewritten after an erasure; will retry", name, e);
+      return false;
+    } finally {
+      gate.leave();
+    }
+  }
+
+  /**
    * Estimates the disk space of a queue's messages; 0 if the store has failed or is closed.
    *
    * @see dev.vez.ports.storage.StateStoreFactory#messageBytes
@@ -367,6 +409,7 @@ final class RocksDbStateStore implements StateStore {
   /** Also flushes all memtables, so that the next start does not have to read a log. */
   @Override
   public void close() {
+    scrubber.cancel();
     if (!gate.close()) {
       return;
     }
@@ -384,6 +427,7 @@ final class RocksDbStateStore implements StateStore {
       target.close();
       writeOptions.close();
       rows.close();
+      scrubber.close();
       database.close();
       onClosed.run();
     }
@@ -409,7 +453,9 @@ final class RocksDbStateStore implements StateStore {
 
   private void createCheckpoint(Path folder) {
     try (var checkpoint = Checkpoint.create(database.db())) {
-      checkpoint.createCheckpoint(folder.toString());
+      synchronized (scrubber.logFiles) {
+        checkpoint.createCheckpoint(folder.toString());
+      }
       StoreFolders.syncParent(folder);
     } catch (RocksDBException | IOException e) {
       throw new StoreException(name + ": could not create a checkpoint in " + folder, e);

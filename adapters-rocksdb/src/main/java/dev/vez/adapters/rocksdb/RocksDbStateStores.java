@@ -233,6 +233,15 @@ public final class RocksDbStateStores implements StateStoreFactory {
   }
 
   @Override
+  public boolean scrub() {
+    boolean isAny = false;
+    for (RocksDbStateStore store : open.values()) {
+      isAny |= store.scrub();
+    }
+    return isAny;
+  }
+
+  @Override
   public long messageBytes(int group, QueueId queue) {
     RocksDbStateStore store = open.get(group);
     return store == null ? 0 : store.messageBytes(queue);

@@ -8,7 +8,7 @@ import picocli.CommandLine.Mixin;
 /** {@code vez tenant}: commands for the tenants of a queue. */
 @Command(
     name = "tenant",
-    description = "Sets limits and weights for individual tenants, and pauses or resumes them.",
+    description = "Sets limits and weights for individual tenants, and pauses or erases them.",
     synopsisSubcommandLabel = "COMMAND",
     subcommands = {
       TenantListCommand.class,
@@ -16,7 +16,8 @@ import picocli.CommandLine.Mixin;
       SetCommand.class,
       ResetCommand.class,
       PauseCommand.class,
-      ResumeCommand.class
+      ResumeCommand.class,
+      TenantEraseCommand.class
     })
 public final class TenantCommand {
 

@@ -7,6 +7,7 @@ import dev.vez.domain.command.ChangeSettings;
 import dev.vez.domain.command.CommandOutcome;
 import dev.vez.domain.command.CreateApiKey;
 import dev.vez.domain.command.DeleteQueue;
+import dev.vez.domain.command.EraseTenant;
 import dev.vez.domain.command.GroupCommand;
 import dev.vez.domain.command.RemoveMember;
 import dev.vez.domain.command.RequireAuthentication;
@@ -15,7 +16,10 @@ import dev.vez.domain.command.SetApiKeyGrants;
 import dev.vez.domain.command.SetConfig;
 import dev.vez.domain.config.ConfigLimits;
 import dev.vez.domain.config.NamePatterns;
+import dev.vez.domain.config.Setting;
+import dev.vez.domain.config.Settings;
 import dev.vez.domain.config.SettingsChange;
+import dev.vez.domain.config.SharedLimitsSetting;
 import dev.vez.domain.config.Target;
 import dev.vez.domain.hash.Digest;
 import dev.vez.domain.id.QueueId;
@@ -37,6 +41,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -180,6 +185,7 @@ public final class Catalogue {
     return switch (command) {
       case ChangeSettings c -> change(c.change(), c.limits());
       case DeleteQueue c -> delete(c);
+      case EraseTenant c -> removeSettingsOf(c.tenant());
       case SetConfig c -> fenced(set(c));
       case AddMember c -> membersChanged(members.add(c, sum.get()));
       case RemoveMember c -> membersChanged(members.remove(c, sum.get()));
@@ -281,6 +287,32 @@ public final class Catalogue {
       create(target.queue(), change.clientId());
     }
     return new ChangeSettings.Changed(after, settings.of(target.parent()));
+  }
+
+  /** Removes a tenant's settings, and those of the limits that queues name after the tenant. */
+  private CommandOutcome removeSettingsOf(String tenant) {
+    TreeSet<Target> targets = new TreeSet<>();
+    for (SettingsRecord each : settings.all()) {
+      if (each.target().kind() == Target.Kind.TENANT && each.target().key().equals(tenant)) {
+        targets.add(each.target());
+      }
+      SharedLimitsSetting.of(each.own())
+          .namedAfter(tenant)
+          .forEach(name -> targets.add(Target.ofLimit(name)));
+    }
+    for (Target target : targets) {
+      SettingsRecord before = settings.of(target);
+      if (!before.isEmpty()) {
+        Setting[] overrides = before.overridden().values().present().toArray(Setting[]::new);
+        QueueId queue = names.idOf(target.queue());
+        write(before, SettingsRecord.empty(target));
+        settings.apply(SettingsChange.declare(target, Settings.NONE), queue).forEach(group);
+        settings
+            .apply(SettingsChange.override(target, Settings.NONE, overrides), queue)
+            .forEach(group);
+      }
+    }
+    return new CommandOutcome.Applied();
   }
 
   /** Writes settings if they have changed. */

@@ -18,6 +18,7 @@ import dev.vez.domain.command.CreateApiKey;
 import dev.vez.domain.command.DeclareSchedules;
 import dev.vez.domain.command.DeleteQueue;
 import dev.vez.domain.command.DetachConsumer;
+import dev.vez.domain.command.EraseTenant;
 import dev.vez.domain.command.ExtendLease;
 import dev.vez.domain.command.FailLeases;
 import dev.vez.domain.command.GrantCredit;
@@ -117,6 +118,7 @@ public final class CommandCodec {
   private static final int CHANGE_BATCH = 51;
   private static final int CHANGE_SCHEDULE = 52;
   private static final int DECLARE_SCHEDULES = 53;
+  private static final int ERASE_TENANT = 55;
 
   // Types of verdicts.
   private static final int BACKOFF = 1;
@@ -326,6 +328,7 @@ public final class CommandCodec {
 
   private static void write(CatalogueCommand command, FieldWriter out) {
     switch (command) {
+      case EraseTenant(var tenant) -> out.number(TYPE, ERASE_TENANT).text(2, tenant);
       case DeleteQueue(var name) -> out.number(TYPE, DELETE_QUEUE).text(2, name);
       case ChangeSettings(var change, var limits) -> {
         out.number(TYPE, CHANGE_SETTINGS).message(2, change, CatalogueCodec::write);
@@ -431,6 +434,7 @@ public final class CommandCodec {
               Optional.ofNullable(MessageCodec.readBatch(2, in)).orElseThrow(CommandCodec::unknown),
               in.flag(3));
       case CANCEL_MESSAGES -> new CancelMessages(queue(in), in.texts(4));
+      case ERASE_TENANT -> new EraseTenant(in.text(2));
       case STOP_JOB -> new StopJob(queue(in), message(in), in.flag(6));
       case CHANGE_MESSAGE -> readChange(in);
       case CHANGE_BATCH ->

@@ -311,6 +311,10 @@ public final class RecordCodec {
         out.number(1, r.machineVersion()).number(2, r.logTimeMicros());
         out.position(5, r.turn().index(), r.turn().ordinal());
         out.message(7, r.settings(), RecordCodec::write).number(8, r.clockOffsetMillis());
+        if (r.erasure() != null) {
+          out.message(10, r.erasure(), SweepCodec::write);
+        }
+        out.number(12, r.erasedIndex());
       }
       case QueueRecord r -> CatalogueCodec.write(r, out);
       case CatalogueRecord r -> CatalogueCodec.write(r, out);
@@ -451,7 +455,13 @@ public final class RecordCodec {
         long logTimeMicros = in.number(2);
         QueueId turn = in.position(5, QueueId::new);
         yield new GroupRecord(
-            version, logTimeMicros, in.message(7, RecordCodec::readSettings), turn, in.number(8));
+            version,
+            logTimeMicros,
+            in.message(7, RecordCodec::readSettings),
+            turn,
+            in.number(8),
+            in.optionalMessage(10, SweepCodec::readErasure),
+            in.number(12));
       }
       case RecordKey.OfQueue(var queue) -> CatalogueCodec.readQueue(queue, in);
       case RecordKey.OfCatalogue(var name) -> CatalogueCodec.readEntry(name, in);

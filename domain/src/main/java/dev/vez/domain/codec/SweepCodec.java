@@ -5,6 +5,7 @@ import dev.vez.domain.id.QueueId;
 import dev.vez.domain.id.SweepId;
 import dev.vez.domain.message.MessageCursor;
 import dev.vez.domain.message.MessageState;
+import dev.vez.domain.record.Erasure;
 import dev.vez.domain.record.Sweep;
 import dev.vez.domain.record.SweepTask;
 
@@ -97,6 +98,39 @@ final class SweepCodec {
       case REKEY -> new SweepTask.Rekey();
       case RETRY -> new SweepTask.Retry(in.optional(2), in.text(3), in.optional(7));
       default -> throw new RecordFormatException("unknown sweep type");
+    };
+  }
+
+  static void write(Erasure erasure, FieldWriter out) {
+    Erasure.At at = erasure.at();
+    out.text(1, erasure.tenant()).position(2, erasure.id().index(), erasure.id().ordinal());
+    out.number(4, erasure.pass()).flag(5, erasure.hasFound()).number(6, erasure.messages());
+    out.position(7, at.queue().index(), at.queue().ordinal());
+    out.number(9, numberOf(at.part())).number(10, at.sinceIndex());
+    write(11, at.next(), out);
+  }
+
+  static Erasure readErasure(FieldReader in) {
+    return new Erasure(
+        in.text(1),
+        in.position(2, SweepId::new),
+        in.integer(4),
+        in.flag(5),
+        in.number(6),
+        new Erasure.At(
+            in.position(7, QueueId::new),
+            in.constant(9, Erasure.Part.values(), SweepCodec::numberOf),
+            in.number(10),
+            readCursor(11, in)));
+  }
+
+  private static int numberOf(Erasure.Part part) {
+    return switch (part) {
+      case LEASED -> 0;
+      case DELAYED -> 1;
+      case PENDING -> 2;
+      case LANES -> 3;
+      case KEYS -> 4;
     };
   }
 

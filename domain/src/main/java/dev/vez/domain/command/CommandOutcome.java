@@ -22,6 +22,7 @@ public sealed interface CommandOutcome
         DetachConsumer.Outcome,
         GrantCredit.Outcome,
         StartSweep.Outcome,
+        EraseTenant.Outcome,
         CloseBatch.Outcome,
         CancelMessages.Outcome,
         ChangeMessage.Outcome,

@@ -59,6 +59,14 @@ public record SharedLimitsSetting(List<String> entries) {
     return all;
   }
 
+  /** Returns the limits whose entries contain the placeholder, for one tenant. */
+  public List<String> namedAfter(String tenant) {
+    return entries.stream()
+        .filter(entry -> entry.contains(SettingType.TENANT_PLACEHOLDER))
+        .map(entry -> nameOf(entry, tenant))
+        .toList();
+  }
+
   private static boolean hasPrefix(String name, String pattern) {
     int prefixLength = pattern.length() - 1;
     return name.length() > prefixLength

@@ -49,7 +49,7 @@ public enum RowKind {
     };
   }
 
-  /** Whether the row remains after a purge. Cancelling its tenant removes every row. */
+  /** Whether a visible row remains after a purge. Cancelling its tenant removes it. */
   public boolean survivesPurge() {
     return switch (this) {
       case SCHEDULE -> true;

@@ -7,6 +7,7 @@ import dev.vez.domain.id.MessagePosition;
 import dev.vez.domain.id.QueueId;
 import dev.vez.domain.id.SweepId;
 import dev.vez.domain.message.NewMessage;
+import dev.vez.domain.message.Ownership;
 import dev.vez.domain.queue.state.GroupState;
 import dev.vez.domain.queue.state.MessageQueue;
 import dev.vez.domain.queue.state.QueueDeadlines;
@@ -57,6 +58,9 @@ final class IdempotencyKeys {
   private final Map<QueueId, Stored> ofQueues = new HashMap<>();
 
   private final List<MessageQueue> dirty = new ArrayList<>();
+
+  /** The last entry that has erased keys. The store still contains them during that entry. */
+  private long erasedAtIndex;
 
   IdempotencyKeys(GroupState group) {
     this.group = group;
@@ -168,6 +172,9 @@ final class IdempotencyKeys {
    * @return whether the limit was reached
    */
   boolean check(EntryContext.Start start) {
+    if (erasedAtIndex == group.entry.index()) {
+      return true;
+    }
     int left = group.settings().expiriesPerEntryMax();
     for (MessageQueue queue = deadlines.firstDue(group.logTimeMicros());
         queue != null;
@@ -225,6 +232,47 @@ final class IdempotencyKeys {
     keys.replace(keyOf(used), used, kept);
     group.changes.put(queue.sum, new IdempotencyKeyCheckRecord(kept, false));
     return kept.checkMicros();
+  }
+
+  /**
+   * A step of {@link #erase}.
+   *
+   * @param nextMicros where to continue; {@link Long#MAX_VALUE} at the end
+   */
+  record Erased(int rowsRead, boolean hasFound, long nextMicros) {}
+
+  /**
+   * Removes a tenant's keys among about {@code max} that are checked from a log time on. Keys with
+   * the same time are read together. Must precede {@link #check}, once per queue and entry.
+   */
+  Erased erase(MessageQueue queue, String tenant, long fromMicros, int max) {
+    long from = Math.max(fromMicros, deadlines.of(queue));
+    List<IdempotencyKeyCheckRecord> page = List.of();
+    long next = from;
+    for (int limit = max + 1; next == from && from != Long.MAX_VALUE; limit *= 2) {
+      page = group.reader.readKeyChecks(queue.id, from, Long.MAX_VALUE, limit);
+      next = page.size() < limit ? Long.MAX_VALUE : page.getLast().used().checkMicros();
+    }
+    long firstKept = next;
+    boolean hasFound = false;
+    for (IdempotencyKeyCheckRecord row : page) {
+      IdempotencyKeyRecord used = row.used();
+      if (used.checkMicros() == next || !Ownership.ownsKey(tenant, used.idempotencyKey())) {
+        firstKept = Math.min(firstKept, used.checkMicros());
+        continue;
+      }
+      hasFound = true;
+      group.changes.remove(queue.sum, row);
+      if (!row.isSuperseded()) {
+        keys.replace(keyOf(used), used, null);
+      }
+    }
+    if (hasFound) {
+      erasedAtIndex = group.entry.index();
+      touch(queue);
+      deadlines.replace(queue, from == deadlines.of(queue) ? firstKept : deadlines.of(queue));
+    }
+    return new Erased(page.size(), hasFound, next);
   }
 
   Stored of(MessageQueue queue) {

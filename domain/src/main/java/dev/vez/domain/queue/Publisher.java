@@ -165,7 +165,7 @@ final class Publisher {
     }
     // A batch leaves no trace, so a retry needs a receipt to tell a finished batch from an aborted
     // one.
-    String receipt = "!" + batch.id().toString() + batch.uniqueKey();
+    String receipt = "!" + batch.uniqueKey() + batch.id().toString();
     if (members.isOpen(batch)) {
       members.close(batch);
       idempotencyKeys.putPage(

@@ -15,6 +15,7 @@ import dev.vez.domain.command.Command;
 import dev.vez.domain.command.CommandOutcome;
 import dev.vez.domain.command.DeclareSchedules;
 import dev.vez.domain.command.DetachConsumer;
+import dev.vez.domain.command.EraseTenant;
 import dev.vez.domain.command.ExtendLease;
 import dev.vez.domain.command.FailLeases;
 import dev.vez.domain.command.GrantCredit;
@@ -133,6 +134,7 @@ public class QueueStateMachine implements StateMachine {
     promoteReady();
     isWorkLeft |= parts.roundRobin.dispatch();
     isWorkLeft |= promoteReady();
+    isWorkLeft |= group.erasing.current() != null;
     return commit(outcomes, isWorkLeft);
   }
 
@@ -181,6 +183,7 @@ public class QueueStateMachine implements StateMachine {
   private boolean scanStore(EntryContext.Start start) {
     parts.deadLetters.resetLimit();
     boolean isWorkLeft = parts.sweeps.step(start);
+    parts.erasures.step(start);
     parts.deadLetters.resetLimit(); // Redrives must not use up the budget for new dead letters.
     isWorkLeft |= parts.delayedMessages.wakeFlows(start);
     isWorkLeft |= parts.idempotencyKeys.check(start);
@@ -248,6 +251,7 @@ public class QueueStateMachine implements StateMachine {
         yield new CommandOutcome.Applied();
       }
       case MessageCommand messageCommand -> run(messageCommand);
+      case EraseTenant erase -> startErasure(erase);
       case CatalogueCommand catalogueCommand -> {
         if (catalogueCommand instanceof GroupCommand.AdvanceFence fence) {
           raiseMachineVersion(fence.machineVersion());
@@ -256,6 +260,15 @@ public class QueueStateMachine implements StateMachine {
         yield parts.catalogue.run(catalogueCommand, group.logTimeMicros());
       }
     };
+  }
+
+  private EraseTenant.Outcome startErasure(EraseTenant command) {
+    EraseTenant.Outcome outcome = parts.erasures.start(command);
+    if (outcome instanceof EraseTenant.Started) {
+      parts.catalogueIndex = group.entry.index();
+      var _ = parts.catalogue.run(command, group.logTimeMicros());
+    }
+    return outcome;
   }
 
   private CommandOutcome becomeLeader() {

@@ -76,6 +76,7 @@ final class QueueStateMachineParts {
   final BatchChanges batchChanges;
   final MessageChanges messageChanges;
   final ScheduleDeclarations scheduleDeclarations;
+  final Erasures erasures;
   final Catalogue catalogue;
 
   /** See {@link QueueQueries#catalogueIndex}. Not part of the state. */
@@ -131,6 +132,7 @@ final class QueueStateMachineParts {
     messageChanges =
         new MessageChanges(group, waiting, deadLetters, claims, publications, batchChanges);
     scheduleDeclarations = new ScheduleDeclarations(group, publisher, schedules, claims);
+    erasures = new Erasures(this);
     catalogue =
         new Catalogue(
             group.entry, group.changes, group::rest, group.queueNames, group, this::apply);

@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 
 /**
  * Declared schedules: the set that an application's code defines for a queue. Each declaration ends
@@ -67,6 +68,16 @@ final class ScheduleDeclarations {
     }
     changed.forEach(message -> publisher.put(queue, message));
     return new DeclareSchedules.Declared(changed.size(), replaceKeys(queue, keys));
+  }
+
+  /** Removes keys from the last declaration, without cancelling their schedules. */
+  void forget(MessageQueue queue, Predicate<String> isForgotten) {
+    DeclaredSchedulesRecord earlier = declarations.get(queue.id);
+    if (earlier != null && earlier.uniqueKeys().stream().anyMatch(isForgotten)) {
+      List<String> kept = earlier.uniqueKeys().stream().filter(isForgotten.negate()).toList();
+      declarations.replace(
+          queue.id, earlier, kept.isEmpty() ? null : new DeclaredSchedulesRecord(queue.id, kept));
+    }
   }
 
   /**

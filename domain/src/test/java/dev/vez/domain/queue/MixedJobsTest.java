@@ -17,6 +17,7 @@ import dev.vez.domain.command.ChangeSchedule;
 import dev.vez.domain.command.CloseBatch;
 import dev.vez.domain.command.Command;
 import dev.vez.domain.command.DeclareSchedules;
+import dev.vez.domain.command.EraseTenant;
 import dev.vez.domain.command.ExtendLease;
 import dev.vez.domain.command.NackVerdict;
 import dev.vez.domain.command.PauseDeliveries;
@@ -50,12 +51,14 @@ import dev.vez.domain.queue.stats.JobStatus;
 import dev.vez.domain.queue.stats.MessageView;
 import dev.vez.domain.queue.stats.RekeyPage;
 import dev.vez.domain.record.DelayedMessageRecord;
+import dev.vez.domain.record.GroupRecord;
 import dev.vez.domain.record.KeyState;
 import dev.vez.domain.record.LaneMessageRecord;
 import dev.vez.domain.record.LeaseRecord;
 import dev.vez.domain.record.MessageRecord;
 import dev.vez.domain.record.PayloadRecord;
 import dev.vez.domain.record.QueueRecord;
+import dev.vez.domain.record.StateRecord;
 import dev.vez.domain.record.SweepTask;
 import dev.vez.domain.record.UniqueKeyRecord;
 import dev.vez.domain.record.UnkeyedMessageRecord;
@@ -139,11 +142,23 @@ class MixedJobsTest {
     }
   }
 
+  @Test
+  void shouldEraseATenantWhateverElseHappensMeanwhile() {
+    for (int seed = 0; seed < SEEDS; seed++) {
+      try {
+        new Run(seed).erase();
+      } catch (RuntimeException | AssertionError failure) {
+        throw new AssertionError("Seed " + seed, failure);
+      }
+    }
+  }
+
   private static final class Run {
     private final Random random;
     private final GroupFixture group;
     private final List<BatchRef> batches = new ArrayList<>();
     private final List<ScheduleDue> due = new ArrayList<>();
+    private List<String> tenants = TENANTS;
 
     Run(int seed) {
       random = new Random(seed);
@@ -156,14 +171,40 @@ class MixedJobsTest {
 
     void run() {
       for (int entry = 0; entry < 150; entry++) {
-        List<Command> commands = new ArrayList<>();
-        for (int i = random.nextInt(6); i >= 0; i--) {
-          commands.add(command());
-        }
-        group.advance(random.nextInt(700_000));
-        apply(commands);
+        applyAny();
       }
       end();
+    }
+
+    /** Erases "a", whose producers have stopped, while all other commands continue. */
+    void erase() {
+      for (int entry = 0; entry < 60; entry++) {
+        applyAny();
+      }
+      tenants = List.of("b");
+      apply(List.of(new EraseTenant("a")));
+      group.takeDelivered();
+      for (int entry = 0; entry < 1_000 && isErasing(); entry++) {
+        applyAny();
+      }
+      assertThat(isErasing()).isFalse();
+      assertThat(group.takeDeliveredKeys()).doesNotContain("a");
+      assertThat(group.store.all(StateRecord.class))
+          .noneMatch(it -> it.toString().contains("tenant=a,"));
+      end();
+    }
+
+    private boolean isErasing() {
+      return group.store.all(GroupRecord.class).getFirst().erasure() != null;
+    }
+
+    private void applyAny() {
+      List<Command> commands = new ArrayList<>();
+      for (int i = random.nextInt(6); i >= 0; i--) {
+        commands.add(command());
+      }
+      group.advance(random.nextInt(700_000));
+      apply(commands);
     }
 
     private void apply(List<Command> commands) {
@@ -191,7 +232,7 @@ class MixedJobsTest {
         case 7, 8 -> due.isEmpty() ? new Tick() : answer(due.removeLast());
         case 9 ->
             new PauseDeliveries(
-                QUEUE, any(TENANTS), any(List.of("", "lane")), millis(), Long.MAX_VALUE);
+                QUEUE, any(tenants), any(List.of("", "lane")), millis(), Long.MAX_VALUE);
         case 10, 11 -> rekey();
         case 12, 13, 14, 15 ->
             new AttachConsumer(QUEUE, new ConsumerId(1, random.nextInt(1, 1 << 30)), 1);
@@ -201,7 +242,7 @@ class MixedJobsTest {
             new ChangeSchedule(QUEUE, any(NAMES), any(List.of(ChangeSchedule.Action.values())));
         case 18 ->
             new StartSweep(
-                QUEUE, new SweepTask.Retry(any(TENANTS), any(List.of("", "lane")), "it broke"));
+                QUEUE, new SweepTask.Retry(any(tenants), any(List.of("", "lane")), "it broke"));
         case 19 -> declare();
         default -> publish();
       };
@@ -216,8 +257,8 @@ class MixedJobsTest {
       return any(
           List.of(
               new SweepTask.Purge(null, Long.MAX_VALUE),
-              new SweepTask.Purge("a", Long.MAX_VALUE, false, "lane"),
-              SweepTask.Purge.cancelling(any(TENANTS)),
+              new SweepTask.Purge(tenants.getFirst(), Long.MAX_VALUE, false, "lane"),
+              SweepTask.Purge.cancelling(any(tenants)),
               SweepTask.Purge.resetting(),
               new SweepTask.Rekey()));
     }
@@ -301,7 +342,7 @@ class MixedJobsTest {
                 it.tenant(),
                 it.position(),
                 it.message().id(),
-                any(TENANTS),
+                any(tenants),
                 1,
                 List.of(),
                 List.of()));
@@ -346,7 +387,7 @@ class MixedJobsTest {
         group.advance(SECOND);
         apply(
             List.of(
-                new StartSweep(QUEUE, SweepTask.Purge.cancelling(any(TENANTS))),
+                new StartSweep(QUEUE, SweepTask.Purge.cancelling(any(tenants))),
                 new StartSweep(DEAD_LETTERS, new SweepTask.Purge(null, Long.MAX_VALUE))));
       }
       assertThat(group.store.all(PayloadRecord.class)).isEmpty();
@@ -354,7 +395,7 @@ class MixedJobsTest {
     }
 
     private NewMessage message() {
-      return group.message(any(TENANTS), 1).inLane(any(List.of("", "lane")));
+      return group.message(any(tenants), 1).inLane(any(List.of("", "lane")));
     }
 
     private BatchRef recentBatch() {

@@ -4,6 +4,7 @@ import dev.vez.domain.access.Grant;
 import dev.vez.domain.command.ChangeBatch;
 import dev.vez.domain.command.ChangeMessage;
 import dev.vez.domain.command.ChangeSchedule;
+import dev.vez.domain.effect.TenantErased;
 import dev.vez.domain.id.MessageId;
 import dev.vez.domain.queue.stats.LanePage;
 import dev.vez.domain.record.SweepTask;
@@ -15,6 +16,7 @@ import dev.vez.ports.api.PeekedMessages;
 import dev.vez.ports.api.Purge;
 import dev.vez.ports.api.QueueMaintenance;
 import dev.vez.ports.api.RekeyProgress;
+import dev.vez.ports.api.RequiredRole;
 import dev.vez.ports.api.ScriptPreview;
 import dev.vez.ports.api.UnfinishedMembers;
 import dev.vez.ports.result.Done;
@@ -68,6 +70,12 @@ record CheckedQueueMaintenance(
         caller,
         permissions -> QueuePermission.check(permissions, Grant.Kind.ADMIN, queue),
         () -> maintenance.cancelAll(queue, tenant));
+  }
+
+  @Override
+  public CompletionStage<Result<TenantErased>> eraseTenant(String tenant) {
+    return access.lasting(
+        caller, RequiredRole.GLOBAL_ADMIN::check, () -> maintenance.eraseTenant(tenant));
   }
 
   @Override

@@ -142,6 +142,19 @@ public final class Activity implements ActivityListener {
     }
   }
 
+  /** Forgets the name, the measurements and the errors of a tenant. */
+  public void forget(String tenant) {
+    tenants.removeIf(each -> each.name.equals(tenant));
+    for (OfQueue queue : queues.values()) {
+      queue.tenants.remove(tenant);
+      queue.failedTenants.removeIf(tenant::equals);
+      queue.failing = tenant.equals(queue.failing) ? null : queue.failing;
+      errorGroups -= queue.errors.size();
+      queue.errors.forget(tenant);
+      errorGroups += queue.errors.size();
+    }
+  }
+
   /** Returns the latest errors of a queue. */
   public List<ErrorGroup> errors(QueueId id, long nowMillis) {
     OfQueue queue = queues.get(id);

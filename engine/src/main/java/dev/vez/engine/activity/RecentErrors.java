@@ -49,6 +49,11 @@ final class RecentErrors {
     groups.put(pattern, group);
   }
 
+  /** Removes the groups that name a tenant. Their example may be that tenant's error. */
+  void forget(String tenant) {
+    groups.values().removeIf(group -> group.tenants.contains(tenant));
+  }
+
   /** Returns the groups, the latest first. */
   List<ErrorGroup> read(long nowMillis) {
     return groups.reversed().entrySet().stream()

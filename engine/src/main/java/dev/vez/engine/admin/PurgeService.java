@@ -1,7 +1,10 @@
 package dev.vez.engine.admin;
 
+import dev.vez.domain.command.EraseTenant;
+import dev.vez.domain.effect.TenantErased;
 import dev.vez.domain.record.SweepTask;
 import dev.vez.engine.admission.RequestValidator;
+import dev.vez.engine.catalogue.PendingCatalogueCommand;
 import dev.vez.engine.catalogue.QueueDescriptor;
 import dev.vez.engine.delivery.QueueGroup;
 import dev.vez.ports.api.Purge;
@@ -63,6 +66,25 @@ final class PurgeService {
                 purge.lane(),
                 purge.error()),
         answer);
+  }
+
+  /** Starts the erasure of a tenant, and completes the answer as {@link #run} does. */
+  void erase(
+      String tenant, CompletableFuture<Result<CompletionStage<Result<TenantErased>>>> answer) {
+    PendingCatalogueCommand<CompletionStage<Result<TenantErased>>> request =
+        new PendingCatalogueCommand<>(
+            new EraseTenant(tenant),
+            tenant.length(),
+            (pending, outcome) -> {
+              if (outcome instanceof EraseTenant.Started(var id)) {
+                pending.accept(group.whenErased(id));
+              } else {
+                pending.refused(
+                    new Rejection.AlreadyRunning("erasure of a tenant", group.id().name()));
+              }
+            });
+    CompletionStage<Void> _ = request.thenAccept(answer::complete);
+    group.submit(request);
   }
 
   /** Starts a purge, cancellation or retry, and completes the answer as {@link #run} does. */

@@ -4,6 +4,7 @@ import dev.vez.domain.catalogue.Catalogue;
 import dev.vez.domain.command.ChangeBatch;
 import dev.vez.domain.command.ChangeMessage;
 import dev.vez.domain.command.ChangeSchedule;
+import dev.vez.domain.effect.TenantErased;
 import dev.vez.domain.id.MessageId;
 import dev.vez.domain.id.QueueId;
 import dev.vez.domain.id.SweepId;
@@ -96,6 +97,12 @@ public final class QueueMaintenanceService implements QueueMaintenance {
     return admitUntilStarted(
         problem == null ? checks.effectiveTenant(tenant) : problem,
         answer -> purging.start(queue, SweepTask.Purge.cancelling(tenant), answer));
+  }
+
+  @Override
+  public CompletionStage<Result<TenantErased>> eraseTenant(String tenant) {
+    return admitUntilStarted(
+        checks.effectiveTenant(tenant), answer -> purging.erase(tenant, answer));
   }
 
   @Override

@@ -97,6 +97,7 @@ public final class DiskReserve {
 
   /** Starts measuring. Completes after the first measurement. */
   public CompletionStage<Void> watch() {
+    reclaimer.scrubRegularly(timers);
     CompletableFuture<Void> first = new CompletableFuture<>();
     if (reserveBytes == 0) {
       first.complete(null);

@@ -1,5 +1,6 @@
 package dev.vez.engine.admission;
 
+import dev.vez.domain.message.Ownership;
 import dev.vez.domain.record.KeyState;
 
 /**
@@ -20,7 +21,7 @@ public final class ScopedKey {
    * @param key empty for none, which gives an empty string
    */
   public static String of(String tenant, String key) {
-    return key.isEmpty() ? "" : Integer.toString(tenant.length()) + END_OF_LENGTH + tenant + key;
+    return key.isEmpty() ? "" : Ownership.keyPrefix(tenant) + key;
   }
 
   /**

@@ -14,6 +14,7 @@ import dev.vez.domain.effect.ScheduleTick;
 import dev.vez.domain.effect.SchedulingRounds;
 import dev.vez.domain.effect.StoppedAttemptFailed;
 import dev.vez.domain.effect.SweepFinished;
+import dev.vez.domain.effect.TenantErased;
 import dev.vez.domain.effect.ThrottleDecisions;
 import dev.vez.domain.effect.VerdictNeeded;
 import dev.vez.domain.id.MessagePosition;
@@ -77,6 +78,7 @@ record EntryDeliveries(List<Step> steps, Map<MessagePosition, Bytes> readAhead) 
         }
         case ScheduleTick _ -> {} // Handled by the group thread.
         case SweepFinished _,
+            TenantErased _,
             RekeyNeeded _,
             ScheduleDue _,
             DeadLetterQueueMissing _,

@@ -93,6 +93,11 @@ final class LeaseHolders {
     };
   }
 
+  /** Removes a tenant's name from the measurements. */
+  void forget(String tenant) {
+    meters.values().forEach(meter -> meter.forget(tenant));
+  }
+
   void apply(ApplyResult applied, long logTimeMicros) {
     for (Effect effect : applied.effects()) {
       if (effect instanceof Deliver deliver) {

@@ -12,6 +12,7 @@ import dev.vez.domain.effect.Effect;
 import dev.vez.domain.effect.ScheduleDue;
 import dev.vez.domain.effect.ScheduleTick;
 import dev.vez.domain.effect.SweepFinished;
+import dev.vez.domain.effect.TenantErased;
 import dev.vez.domain.id.GroupId;
 import dev.vez.domain.id.LeaseId;
 import dev.vez.domain.id.MessageId;
@@ -87,6 +88,7 @@ public final class QueueGroup {
   private final SerialExecutor deliveryExecutor;
   private final PayloadCache payloadCache;
   private final CompletionWaiters<SweepId, Long> sweeps = new CompletionWaiters<>();
+  private final CompletionWaiters<SweepId, TenantErased> erasures = new CompletionWaiters<>();
   private final LookupWaiters lookupWaiters = new LookupWaiters();
   private final GroupPorts ports;
   private final QueueMetrics meter;
@@ -309,6 +311,11 @@ public final class QueueGroup {
     return sweeps.add(id);
   }
 
+  /** As {@link #whenSwept}, for the erasure of a tenant. */
+  public CompletionStage<Result<TenantErased>> whenErased(SweepId id) {
+    return erasures.add(id);
+  }
+
   /** The callers that wait for the end of a message with a unique key. */
   public LookupWaiters lookupWaiters() {
     return lookupWaiters;
@@ -318,6 +325,8 @@ public final class QueueGroup {
     for (Effect effect : effects) {
       if (effect instanceof SweepFinished(_, var sweep)) {
         sweeps.report(sweep.id(), Result.accepted(sweep.changed()));
+      } else if (effect instanceof TenantErased erased) {
+        erasures.report(erased.id(), Result.accepted(erased));
       }
     }
   }
@@ -505,6 +514,7 @@ public final class QueueGroup {
               Objects.requireNonNull(machine, "machine"),
               Objects.requireNonNull(store, "store"));
       sweeps.resume();
+      erasures.resume();
       onServing.run();
       failureJudge.get().runSchedules(dueAtTakeOver);
       dueAtTakeOver = List.of();
@@ -521,6 +531,9 @@ public final class QueueGroup {
         ended.consumers.terminateAll(reason);
       }
       lookupWaiters.wakeAll();
+      erasures.stepDown(
+          new Rejection.OutcomeUnknown(
+              "the leader has changed during the erasure. Repeat the call until it succeeds"));
       sweeps.stepDown(
           new Rejection.OutcomeUnknown(
               "the leader has changed. The new leader will finish the purge, redrive or retry,"
@@ -583,6 +596,12 @@ public final class QueueGroup {
       current.leaseHolders.apply(applied, asked.logTimeMicros());
       current.returnedMessages.note(entry, applied);
       current.activity.noteExpired(applied.effects());
+      for (Effect effect : applied.effects()) {
+        if (effect instanceof TenantErased erased) {
+          current.activity.forget(erased.tenant());
+          current.leaseHolders.forget(erased.tenant());
+        }
+      }
       if (asked.queries().catalogueIndex() == entry.index()) {
         current.activity.forgetDeleted(applied.mutations());
       }

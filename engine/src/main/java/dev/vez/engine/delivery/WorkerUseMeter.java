@@ -63,6 +63,12 @@ final class WorkerUseMeter {
     return copy;
   }
 
+  /** Forgets a tenant's name. Its worker time still counts in the total. */
+  void forget(String tenant) {
+    tenants.remove(tenant);
+    deliveries.removeIf(tenant::equals);
+  }
+
   /** Notes a delivery. */
   void delivered(String tenant) {
     if (deliveries.size() == DELIVERIES_MAX) {

@@ -3,6 +3,7 @@ package dev.vez.engine.activity;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.vez.domain.id.QueueId;
+import dev.vez.domain.queue.stats.ActivityListener;
 import dev.vez.domain.queue.stats.ActivityListener.Event;
 import dev.vez.domain.record.Mutation;
 import dev.vez.ports.api.Diagnosis;
@@ -16,6 +17,18 @@ class ActivityTest {
 
   private long nowMillis = 1_000_000;
   private final Activity activity = new Activity(() -> nowMillis * 1_000, nowMillis);
+
+  @Test
+  void shouldForgetAnErasedTenantAndItsErrors() {
+    activity.on(ActivityListener.Event.FAILED, QUEUE, "acme", 1, 1, "no such customer");
+    activity.on(ActivityListener.Event.FAILED, QUEUE, "acme2", 1, 1, "timeout");
+
+    activity.forget("acme");
+
+    assertThat(isMeasured("acme")).isFalse();
+    assertThat(isMeasured("acme2")).isTrue();
+    assertThat(activity.errors(QUEUE, nowMillis)).singleElement().asString().contains("timeout");
+  }
 
   @Test
   void shouldMeasureFurtherTenantsOnlyOnRequestOrInsteadOfIdleOnes() {

@@ -18,6 +18,7 @@ import dev.vez.domain.command.CreateApiKey;
 import dev.vez.domain.command.DeclareSchedules;
 import dev.vez.domain.command.DeleteQueue;
 import dev.vez.domain.command.DetachConsumer;
+import dev.vez.domain.command.EraseTenant;
 import dev.vez.domain.command.ExtendLease;
 import dev.vez.domain.command.FailLeases;
 import dev.vez.domain.command.GrantCredit;
@@ -147,6 +148,7 @@ public final class SampleCommands {
         nack(new NackVerdict.DeadLetter(), FailedAttempt.Kind.NACKED, WorkReport.NONE),
         new ExtendLease(QUEUE, MESSAGE, LEASE, 29, true),
         new StopJob(QUEUE, MESSAGE, true),
+        new EraseTenant("acme"),
         new ExtendLease(QUEUE, MESSAGE, LEASE, 29, false, Bytes.EMPTY),
         new ExtendLease(QUEUE, MESSAGE, LEASE, 29, false, result),
         new AckMessages(QUEUE, LEASED, List.of(new WorkReport(80, List.of(), result), REPORT)),

@@ -4,6 +4,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.IntUnaryOperator;
 
@@ -44,6 +45,11 @@ public final class InMemoryStateStores implements StateStoreFactory {
     var image = checkpoints.get(checkpoint, group).copy();
     disk.put(group, image);
     return image.position();
+  }
+
+  /** Returns a copy of the records of a store that is open. */
+  public synchronized RecordImage imageOf(int group) {
+    return Objects.requireNonNull(open.get(group)).image();
   }
 
   @Override

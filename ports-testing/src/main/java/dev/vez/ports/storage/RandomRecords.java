@@ -132,6 +132,8 @@ public final class RandomRecords {
                   random.nextInt(3),
                   1_000 + random.nextInt(5_000)),
               queue(),
+              number(),
+              /* erasure= */ null,
               number());
       case 1 -> queueRecord();
       case 2 ->

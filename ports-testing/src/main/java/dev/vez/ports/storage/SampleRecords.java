@@ -39,6 +39,7 @@ import dev.vez.domain.record.DeclaredSchedulesRecord;
 import dev.vez.domain.record.DelayedMessageRecord;
 import dev.vez.domain.record.DigestRecord;
 import dev.vez.domain.record.DirectoryRecord;
+import dev.vez.domain.record.Erasure;
 import dev.vez.domain.record.ExpiringCount;
 import dev.vez.domain.record.FailureHistoryRecord;
 import dev.vez.domain.record.FenceRecord;
@@ -272,7 +273,19 @@ public final class SampleRecords {
                 Integer.MAX_VALUE,
                 86_400_000),
             QueueId.NONE,
-            -36_000_000),
+            -36_000_000,
+            new Erasure(
+                "tenant",
+                new SweepId(Long.MAX_VALUE, Integer.MAX_VALUE),
+                Integer.MAX_VALUE,
+                true,
+                Long.MAX_VALUE,
+                new Erasure.At(
+                    last,
+                    Erasure.Part.KEYS,
+                    Long.MAX_VALUE,
+                    new MessageCursor("other", Long.MAX_VALUE, MessagePosition.NONE, "lane"))),
+            Long.MAX_VALUE),
         new QueueRecord(QueueId.NONE, 1_000),
         new QueueRecord(last, Settings.of(Setting.TTL, Long.MAX_VALUE), last),
         new FlowRecord(
@@ -414,7 +427,9 @@ public final class SampleRecords {
         1_700_000_000_123_456L,
         new GroupSettings(2, 3, 4, 5, 6, 7, 12, 1_013),
         new QueueId(10, 11),
-        /* clockOffsetMillis= */ 0);
+        /* clockOffsetMillis= */ 0,
+        /* erasure= */ null,
+        /* erasedIndex= */ 0);
   }
 
   public static FlowRecord flow(QueueId queue, String tenant) {

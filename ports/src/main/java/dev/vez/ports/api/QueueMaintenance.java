@@ -3,6 +3,7 @@ package dev.vez.ports.api;
 import dev.vez.domain.command.ChangeBatch;
 import dev.vez.domain.command.ChangeMessage;
 import dev.vez.domain.command.ChangeSchedule;
+import dev.vez.domain.effect.TenantErased;
 import dev.vez.domain.id.MessageId;
 import dev.vez.domain.queue.stats.LanePage;
 import dev.vez.domain.record.SweepTask;
@@ -36,6 +37,13 @@ public interface QueueMaintenance {
    * running jobs.
    */
   CompletionStage<Result<Long>> cancelAll(String queue, String tenant);
+
+  /**
+   * Removes all records of a tenant from all queues of the group, except for API keys. Continues
+   * like a {@link #purge}. A second call for the same tenant waits for the same erasure; a call for
+   * another tenant is rejected meanwhile.
+   */
+  CompletionStage<Result<TenantErased>> eraseTenant(String tenant);
 
   /**
    * Tells a running job to stop. Its lease ends within 30 seconds. Rejected with {@link

@@ -1,6 +1,7 @@
 package dev.vez.ports.delivery;
 
 import dev.vez.domain.message.Bytes;
+import dev.vez.domain.message.Ownership;
 import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -25,7 +26,7 @@ public record MessageContent(Bytes encoded) {
 
   private static final int HEADERS = 2;
   private static final int PAYLOAD = 3;
-  private static final int TENANT = 11;
+  private static final int TENANT = Ownership.TENANT_FIELD;
   private static final int LIMITS = 12;
   private static final int LANE = 13;
   private static final int TYPE = 16;

@@ -68,6 +68,17 @@ public interface StateStoreFactory extends AutoCloseable {
   default void reclaim() {}
 
   /**
+   * Rewrites the files of each open store in which an erasure has ended since the last time, so
+   * that they contain no deleted record. May block for as long as it takes to copy the stores.
+   * Otherwise like {@link #reclaim}, which must not run at the same time.
+   *
+   * @return whether a store was rewritten
+   */
+  default boolean scrub() {
+    return false;
+  }
+
+  /**
    * Estimates the disk space that the messages of a queue occupy in an open store, including
    * deleted ones whose space was not reclaimed yet. Reads, writes, {@link StateStore#sync} and
    * {@link StateStore#close} may run concurrently.

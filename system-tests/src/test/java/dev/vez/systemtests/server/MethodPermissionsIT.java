@@ -50,6 +50,7 @@ import dev.vez.protos.vez.v1.DeleteGroupRequest;
 import dev.vez.protos.vez.v1.DescribeQueuesRequest;
 import dev.vez.protos.vez.v1.DescribeSettingsRequest;
 import dev.vez.protos.vez.v1.DisableAuthenticationRequest;
+import dev.vez.protos.vez.v1.EraseTenantRequest;
 import dev.vez.protos.vez.v1.ExplainRequest;
 import dev.vez.protos.vez.v1.Failure;
 import dev.vez.protos.vez.v1.FindGroupsRequest;
@@ -489,6 +490,10 @@ final class MethodPermissionsIT {
             VezAdminGrpc.getPurgeMessagesMethod(),
             Needs.ADMIN_OF_QUEUE,
             PurgeMessagesRequest.newBuilder().setQueue("orders.fila").build()),
+        row(
+            VezAdminGrpc.getEraseTenantMethod(),
+            Needs.GLOBAL_ADMIN,
+            EraseTenantRequest.newBuilder().setTenant("gone").setConfirm("gone").build()),
         row(
             VezAdminGrpc.getDeclareMethod(),
             Needs.ADMIN_OF_QUEUE,

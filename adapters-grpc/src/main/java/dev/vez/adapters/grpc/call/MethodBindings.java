@@ -153,6 +153,21 @@ public final class MethodBindings {
       GroupQuery.Plan<Q, A> plan,
       UseCase<Q, V> useCase,
       BiFunction<V, GroupId, A> answer) {
+    return list(method, plan, /* isLong= */ false, useCase, answer);
+  }
+
+  /** As {@link #list}, for calls that may take long; see {@link #unaryLong}. */
+  public <Q extends Message, A> MethodBindings listLong(
+      MethodDescriptor<Q, A> method, GroupQuery.Plan<Q, A> plan, UseCase<Q, A> useCase) {
+    return list(method, plan, /* isLong= */ true, useCase, (response, _) -> response);
+  }
+
+  private <Q extends Message, V, A> MethodBindings list(
+      MethodDescriptor<Q, A> method,
+      GroupQuery.Plan<Q, A> plan,
+      boolean isLong,
+      UseCase<Q, V> useCase,
+      BiFunction<V, GroupId, A> answer) {
     return bind(
         method,
         (call, headers) -> {
@@ -168,7 +183,7 @@ public final class MethodBindings {
               new UnaryCall<>(
                   call,
                   arrived -> relay.list(call, headers, arrived.request(), plan, atLeader),
-                  /* isLong= */ false,
+                  isLong,
                   calls));
         });
   }

@@ -101,6 +101,7 @@ final class MethodPermissions {
           entry(VezAdminGrpc.getListBatchMembersMethod(), Requirement.ANY_VIEWER),
           entry(VezAdminGrpc.getDeleteMessageMethod(), Requirement.ANY_ADMIN),
           entry(VezAdminGrpc.getPurgeMessagesMethod(), Requirement.ANY_ADMIN),
+          entry(VezAdminGrpc.getEraseTenantMethod(), Requirement.GLOBAL_ADMIN),
           entry(VezAdminGrpc.getListLanesMethod(), Requirement.ANY_VIEWER),
           entry(VezAdminGrpc.getPauseMethod(), Requirement.ANY_ADMIN),
           entry(VezAdminGrpc.getStartRekeyMethod(), Requirement.ANY_ADMIN),

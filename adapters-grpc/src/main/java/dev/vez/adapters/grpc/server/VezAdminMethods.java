@@ -186,6 +186,10 @@ final class VezAdminMethods {
                             request.getReset(),
                             request.hasError() ? request.getError() : null)),
             purged -> PurgeMessagesResponse.newBuilder().setPurged(purged).build())
+        .listLong(
+            VezAdminGrpc.getEraseTenantMethod(),
+            merging(TenantErasure::sum),
+            TenantErasure::inGroup)
         .unary(
             VezAdminGrpc.getListLanesMethod(),
             byQueue(ListLanesRequest::getQueue),

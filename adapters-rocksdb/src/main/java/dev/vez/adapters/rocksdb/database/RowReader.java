@@ -14,6 +14,7 @@ import dev.vez.domain.record.DeclaredSchedulesRecord;
 import dev.vez.domain.record.DelayedMessageRecord;
 import dev.vez.domain.record.FailureHistoryRecord;
 import dev.vez.domain.record.FlowRecord;
+import dev.vez.domain.record.GroupRecord;
 import dev.vez.domain.record.IdempotencyKeyCheckRecord;
 import dev.vez.domain.record.IdempotencyKeyRecord;
 import dev.vez.domain.record.LaneRecord;
@@ -170,6 +171,14 @@ public final class RowReader implements AutoCloseable {
       throws RocksDBException, DamagedRowException {
     var key = new RecordKey.OfDeclaredSchedules(queue);
     return find(DeclaredSchedulesRecord.class, key.type(), KeyCodec.of(key));
+  }
+
+  /** The log index at which the last erasure ended, 0 if there was none. Thread-safe. */
+  public long erasedIndex() throws RocksDBException, DamagedRowException {
+    var key = new RecordKey.OfGroup();
+    return find(GroupRecord.class, key.type(), KeyCodec.of(key))
+        .map(GroupRecord::erasedIndex)
+        .orElse(0L);
   }
 
   /** The record of a lane; empty if it does not exist. */

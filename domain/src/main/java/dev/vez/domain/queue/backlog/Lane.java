@@ -139,6 +139,11 @@ final class Lane {
     requestedUntilMicros = 0;
   }
 
+  void resetLimits() {
+    endPause();
+    tokens = null;
+  }
+
   boolean hasPause() {
     return pausedUntilMicros > group.logTimeMicros();
   }

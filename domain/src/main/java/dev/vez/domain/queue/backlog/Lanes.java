@@ -190,6 +190,11 @@ public final class Lanes {
     }
   }
 
+  /** Forgets the pause and the used tokens of a lane, which deletes the lane if it is empty. */
+  public void resetLimits(Flow flow, String lane) {
+    change(flow, lane).resetLimits();
+  }
+
   public PauseDeliveries.Outcome pause(PauseDeliveries command) {
     MessageQueue queue = group.queue(command.queue());
     if (queue == null) {

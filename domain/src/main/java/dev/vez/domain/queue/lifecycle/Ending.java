@@ -10,6 +10,9 @@ public enum Ending {
   REDRIVEN(null),
   PURGED(null),
 
+  /** Its tenant was erased. No outcome is kept. */
+  ERASED(null),
+
   /** A kept outcome was removed. Its message had ended earlier. */
   FORGOTTEN(null),
 

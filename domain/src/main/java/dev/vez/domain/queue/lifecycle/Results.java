@@ -118,7 +118,7 @@ public final class Results {
       case DEAD_LETTERED -> KeyState.Outcome.DEAD;
       case CANCELLED, PURGED -> KeyState.Outcome.CANCELLED;
       case EXPIRED -> KeyState.Outcome.EXPIRED;
-      case REPLACED, REDRIVEN, FORGOTTEN -> null;
+      case REPLACED, REDRIVEN, FORGOTTEN, ERASED -> null;
     };
   }
 }

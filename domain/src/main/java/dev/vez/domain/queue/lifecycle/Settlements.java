@@ -103,6 +103,13 @@ public final class Settlements {
     throttler.correct(lease, report.used());
   }
 
+  /** Tells a job to stop, and removes its message at once. */
+  public void erase(Lease lease) {
+    leases.stop(lease, /* isCancelled= */ true);
+    leases.end(lease, WorkReport.NONE);
+    ended.end(lease.flow.queue, lease.message, Ending.ERASED);
+  }
+
   public CommandOutcome ackReturned(AckReturnedMessage command) {
     WaitingMessage found = findReturned(command);
     if (found == null) {

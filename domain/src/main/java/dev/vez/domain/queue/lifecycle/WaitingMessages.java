@@ -165,7 +165,7 @@ public final class WaitingMessages {
   /** Removes a message from its queue. */
   public void end(WaitingMessage waiting, Ending ending) {
     remove(waiting);
-    if (ending == Ending.CANCELLED || ending == Ending.PURGED) {
+    if (ending == Ending.CANCELLED || ending == Ending.PURGED || ending == Ending.ERASED) {
       endRetryPause(waiting);
     }
     ended.end(waiting.flow().queue, waiting.message(), ending);
@@ -206,12 +206,16 @@ public final class WaitingMessages {
   }
 
   /**
-   * Ends the first pending message of a flow if it has expired or was cancelled. Returns whether it
-   * did.
+   * Ends the first pending message of a flow if it has expired, was cancelled or is being erased.
+   * Returns whether it did.
    *
    * @param isInTurn whether that costs the flow as much as a delivery
    */
   public boolean dropFirst(Flow flow, boolean isInTurn) {
+    if (isFirstErased(flow)) {
+      group.erasing.found(1);
+      return dropFirst(flow, isInTurn, Ending.ERASED);
+    }
     Sweep cancellation = backlog.cancellationOfFirst(flow);
     boolean isCancelled = cancellation != null || isFirstOfCancelledBatch(flow);
     if (cancellation != null) {
@@ -219,12 +223,23 @@ public final class WaitingMessages {
     } else if (!isCancelled && !backlog.hasExpired(flow)) {
       return false;
     }
+    return dropFirst(flow, isInTurn, isCancelled ? Ending.CANCELLED : Ending.EXPIRED);
+  }
+
+  private boolean dropFirst(Flow flow, boolean isInTurn, Ending ending) {
     lanes.dropFirst(flow);
-    ended.end(
-        flow.queue,
-        backlog.removeFirst(flow, isInTurn),
-        isCancelled ? Ending.CANCELLED : Ending.EXPIRED);
+    ended.end(flow.queue, backlog.removeFirst(flow, isInTurn), ending);
     return true;
+  }
+
+  private boolean isFirstErased(Flow flow) {
+    return group.erasing.concerns(flow)
+        && flow.pending() > 0
+        && group.erasing.owns(
+            flow.queue,
+            flow.tenant,
+            backlog.peekFirst(flow).toRecord(flow).message(),
+            RowKind.MESSAGE);
   }
 
   private boolean isFirstOfCancelledBatch(Flow flow) {

@@ -127,6 +127,15 @@ public final class LimitTable {
     }
   }
 
+  /** Forgets the pause and the used tokens of a limit that has no settings of its own. */
+  public void reset(String name) {
+    SharedLimit limit = group.limit(name);
+    if (limit != null && limit.isTemporary()) {
+      limit.reset(group.logTimeMicros());
+      monitor.save(limit);
+    }
+  }
+
   /**
    * Applies changed patterns to the limits that have inherited them, up to the entry's limit.
    *

@@ -160,6 +160,15 @@ public final class Flow extends Ring.Link<Flow> {
     }
   }
 
+  /** Forgets the pause, the debt and all usage, unless the flow has a message to work on. */
+  public void resetIfIdle() {
+    if (pending == 0 && leased == 0) {
+      moveTo(FlowState.INACTIVE);
+      turns.reset();
+      limits.reset();
+    }
+  }
+
   /** Re-enters the ring, or goes idle. */
   public void rejoin() {
     if (pending > 0) {

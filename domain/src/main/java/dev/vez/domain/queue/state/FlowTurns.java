@@ -195,10 +195,14 @@ public final class FlowTurns {
   /** Discards a deficit in worker time, after the queue has become fair by messages. */
   private void forgetWorkerTime() {
     if (round != 0) {
-      round = 0;
-      deficit = 0;
-      isInTurn = false;
+      reset();
     }
+  }
+
+  void reset() {
+    round = 0;
+    deficit = 0;
+    isInTurn = false;
   }
 
   /** Returns what each turn adds to the deficit. */

@@ -62,6 +62,7 @@ public final class GroupState implements GroupRules {
   private @Nullable GroupSettings settings;
   private QueueId turn = QueueId.NONE;
 
+  public final Erasing erasing = new Erasing(this);
   public final FairLimits fairLimits = new FairLimits(this);
   public final PendingVerdicts pendingVerdicts = new PendingVerdicts(this);
 
@@ -166,6 +167,11 @@ public final class GroupState implements GroupRules {
   /** Returns a queue, or null if it does not exist. */
   public @Nullable MessageQueue queue(QueueId id) {
     return queues.get(id);
+  }
+
+  /** Returns the lowest ID of a queue that is above this one, or null if there is none. */
+  public @Nullable QueueId queueAfter(QueueId id) {
+    return queues.higherKey(id);
   }
 
   /** Returns the queue with this name, or null if it does not exist. */
@@ -275,6 +281,8 @@ public final class GroupState implements GroupRules {
     clockOffsetMillis = record.clockOffsetMillis();
     settings = record.settings();
     turn = record.turn();
+    erasing.set(record.erasure());
+    erasing.endIndex = record.erasedIndex();
     written = record;
   }
 
@@ -333,7 +341,14 @@ public final class GroupState implements GroupRules {
     dirtyConsumers.forEach(AttachedConsumer::flush);
     dirtyConsumers.clear();
     GroupRecord record =
-        new GroupRecord(machineVersion, logTimeMicros, settings(), turn, clockOffsetMillis);
+        new GroupRecord(
+            machineVersion,
+            logTimeMicros,
+            settings(),
+            turn,
+            clockOffsetMillis,
+            erasing.current(),
+            erasing.endIndex);
     if (!record.equals(written)) {
       Digest earlier = written == null ? Digest.ZERO : changes.hashOf(written);
       changes.replace(rest, earlier, record);

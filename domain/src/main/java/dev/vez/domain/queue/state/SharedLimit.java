@@ -218,6 +218,12 @@ public final class SharedLimit {
     pausedUntilMicros = 0;
   }
 
+  /** Ends the pause, and fills the bucket. */
+  public void reset(long nowMicros) {
+    endPause();
+    bucket.renew(bucket.rateMicros(), bucket.burstMicros(), nowMicros);
+  }
+
   /**
    * What a limit has left; {@link Long#MAX_VALUE} for unlimited.
    *

@@ -204,6 +204,14 @@ public final class TenantLimits {
         : own.concurrency();
   }
 
+  void reset() {
+    pausedUntilMicros = 0;
+    requestedUntilMicros = 0;
+    bucket = null;
+    dedupKeys = ExpiringCount.NONE;
+    scheduleCheck();
+  }
+
   void takeToken() {
     bucket = bucketAt(nowMicros());
     if (bucket != null) {

@@ -54,7 +54,17 @@ public final class MessageBrowser {
   private final GroupState group;
   private final LaneBrowser lanes;
 
+  private final boolean showsAllRows;
+
   public MessageBrowser(GroupState group) {
+    this(group, /* showsAllRows= */ false);
+  }
+
+  /**
+   * @param showsAllRows whether pages also contain the rows that are not {@link RowKind#isVisible}
+   */
+  public MessageBrowser(GroupState group, boolean showsAllRows) {
+    this.showsAllRows = showsAllRows;
     this.group = group;
     lanes = new LaneBrowser(group.reader);
   }
@@ -406,7 +416,7 @@ public final class MessageBrowser {
     for (DelayedMessageRecord record : page) {
       // A dead letter only waits for its turn to move. It belongs to the other queue.
       // An outcome is no longer a message.
-      if (record.kind().isVisible()) {
+      if (showsAllRows || record.kind().isVisible()) {
         found.add(MessageView.of(flow.tenant, record.place(), record.position(), record.message()));
       }
     }
