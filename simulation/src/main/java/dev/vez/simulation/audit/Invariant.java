@@ -69,6 +69,9 @@ public enum Invariant {
   PURGE_EXACT(
       "A purge removes the pending, scheduled and retrying messages that it matches, even after a"
           + " leader change, and no others."),
+  ERASURE_COMPLETE(
+      "An erasure leaves no record of a tenant whose clients have stopped, even after a leader"
+          + " change."),
   STOPPED_JOB_ENDS(
       "The worker of a stopped or cancelled job, and no other, gets a notice at once. It also gets"
           + " the stop signal when it extends the lease,"

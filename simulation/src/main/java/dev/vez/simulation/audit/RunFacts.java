@@ -30,6 +30,12 @@ public record RunFacts(
   /** Begins the names of the queues whose Raft groups are created and deleted repeatedly. */
   public static final String TEMPORARY = "temp-";
 
+  /** Begins the names of the queues from which tenants are erased. */
+  public static final String ERASURE_QUEUES = "erasure-";
+
+  /** Begins the names of the tenants that are erased. */
+  public static final String LEAVING = "leaving-";
+
   /** A tenant without messages. Its override keeps a queue's name in its Raft group. */
   public static final String ANCHOR = "anchor";
 }

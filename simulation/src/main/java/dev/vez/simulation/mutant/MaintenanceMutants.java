@@ -1,6 +1,7 @@
 package dev.vez.simulation.mutant;
 
 import dev.vez.simulation.audit.Invariant;
+import dev.vez.simulation.workload.Feature;
 import java.lang.constant.ConstantDescs;
 import java.lang.constant.MethodTypeDesc;
 import java.util.List;
@@ -28,6 +29,23 @@ final class MaintenanceMutants {
                     ClassPatch.body(
                         "queue.sweep.Sweeps", "concerns", code -> code.iconst_0().ireturn())))
             .foundBy(Invariant.PURGE_EXACT),
+        erasing(
+                "erasure-leaves-keys",
+                "An erasure leaves the tenant's idempotency keys.",
+                ClassPatch.body(
+                    "queue.Erasures", "eraseKeys", code -> code.aconst_null().areturn()))
+            .foundBy(Invariant.ERASURE_COMPLETE),
+        erasing(
+                "erasure-ignores-scripts",
+                "An erasure misses messages for which a script has chosen another tenant.",
+                ClassPatch.body(
+                    "message.Ownership", "requestedTenant", code -> code.ldc("").areturn()))
+            .foundBy(Invariant.ERASURE_COMPLETE),
+        erasing(
+                "erasure-takes-all",
+                "An erasure also removes the messages of other tenants.",
+                ClassPatch.returning("queue.state.Erasing", "owns", true))
+            .foundBy(Invariant.NO_ACCEPTED_MESSAGE_LOST),
         new Mutant(
             "leases-restored",
             "After the restore of a backup, the leases of the lost broker are still valid.",
@@ -43,5 +61,9 @@ final class MaintenanceMutants {
                                 MethodTypeDesc.of(ConstantDescs.CD_List),
                                 /* isInterface= */ true)
                             .areturn()))));
+  }
+
+  private static Mutant erasing(String name, String what, ClassPatch patch) {
+    return new Mutant(name, what, "", new PatchedBroker(patch)).needing(Feature.ERASURES);
   }
 }

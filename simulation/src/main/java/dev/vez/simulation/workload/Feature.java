@@ -37,7 +37,10 @@ public enum Feature {
   /**
    * Administrators retry jobs, pause tenants, repair batches and schedules, and declare schedules.
    */
-  REPAIRS;
+  REPAIRS,
+
+  /** Tenants that use all kinds of records are erased, next to a tenant that stays. */
+  ERASURES;
 
   private static final int PERCENT = 35;
   private static final int GROUPS_PERCENT = 55;

@@ -34,7 +34,12 @@ public record GroupPlan(
 
   /** These features use queues with fixed names, so only one group can have them. */
   private static final Set<Feature> WITH_OWN_QUEUES =
-      EnumSet.of(Feature.SHARED_DEAD_LETTERS, Feature.BATCHES, Feature.SCHEDULES, Feature.RESULTS);
+      EnumSet.of(
+          Feature.SHARED_DEAD_LETTERS,
+          Feature.BATCHES,
+          Feature.SCHEDULES,
+          Feature.RESULTS,
+          Feature.ERASURES);
 
   /** Draws a plan. Without {@link Feature#GROUPS}, the whole scenario runs in {@code default}. */
   public static GroupPlan draw(SeededRandom chance, Scenario whole) {
@@ -87,6 +92,9 @@ public record GroupPlan(
     if (WITH_OWN_QUEUES.stream().anyMatch(own::has)) {
       queues.addAll(
           List.of(RunFacts.SHARED_DEAD_LETTERS, BatchClient.PREFIX + "*", KeyedJobClient.QUEUE));
+    }
+    if (own.has(Feature.ERASURES)) {
+      queues.add(RunFacts.ERASURE_QUEUES + "*");
     }
     return new NamePatterns(queues, List.of(nameOf(part) + "-*"));
   }

@@ -45,6 +45,7 @@ public final class Workload {
   private final Janitor janitor;
   private final BatchClient batches;
   private final KeyedJobClient namedJobs;
+  private final LeavingTenants leaving;
   private final LaneAdministrator lanes;
   private final RateAdministrator rates;
   private final TenantSettingAdministrator keys;
@@ -62,6 +63,7 @@ public final class Workload {
     this.janitor = new Janitor(world, cluster, gateway, scenario);
     this.batches = new BatchClient(world, cluster, scenario);
     this.namedJobs = new KeyedJobClient(world, cluster, scenario);
+    this.leaving = new LeavingTenants(world, cluster, scenario);
     this.lanes = new LaneAdministrator(world, cluster, gateway, scenario);
     this.rates = new RateAdministrator(world, cluster, gateway, scenario);
     this.keys = new TenantSettingAdministrator(world, cluster, gateway, scenario);
@@ -91,6 +93,7 @@ public final class Workload {
     }
     batches.start();
     namedJobs.start();
+    leaving.start();
     if (scenario.has(Feature.LANES)) {
       lanes.start();
     }
@@ -215,7 +218,9 @@ public final class Workload {
   private void judge(
       Connection connection, List<QueueSummary> queues, long index, BooleanSupplier isQuiet) {
     for (QueueSummary queue : queues) {
-      if (BatchClient.owns(queue.name()) || KeyedJobClient.owns(queue.name())) {
+      if (BatchClient.owns(queue.name())
+          || KeyedJobClient.owns(queue.name())
+          || LeavingTenants.owns(queue.name())) {
         continue;
       }
       if (scenario.workers() == null || !queue.name().equals(scenario.queues().getFirst().name())) {
@@ -225,8 +230,14 @@ public final class Workload {
     List<QueueSummary> filled = queues.stream().filter(queue -> queue.depth() > 0).toList();
     boolean hasNoBatches = batches.drain(queues);
     boolean hasNoNames = namedJobs.drain(queues);
+    boolean areErased = leaving.drain(queues);
     boolean quiet =
-        hasNoBatches && hasNoNames && isQuiet.getAsBoolean() && rates.isCalm() && keys.isCalm();
+        hasNoBatches
+            && hasNoNames
+            && areErased
+            && isQuiet.getAsBoolean()
+            && rates.isCalm()
+            && keys.isCalm();
     if (quiet && scenario.isRouted() && !hasCalmedAgain) {
       hasCalmedAgain = true;
       rates.calmDownAgain();

@@ -2,6 +2,7 @@ package dev.vez.simulation.world;
 
 import dev.vez.domain.catalogue.CatalogueChange;
 import dev.vez.domain.command.ChangeSettings;
+import dev.vez.domain.command.Command;
 import dev.vez.domain.command.StartSweep;
 import dev.vez.domain.id.LeaseId;
 import dev.vez.domain.id.QueueId;
@@ -29,6 +30,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Derives the effects of each entry from the log and from the store writes. */
@@ -51,20 +53,25 @@ final class EntryReading {
   /**
    * Returns the effects of the entry in a batch; null if they were reported before or there are
    * none.
+   *
+   * @param store returns the contents of the store after the entry
    */
-  @Nullable Scheduled read(StoreWrite write) {
-    for (Mutation mutation : write.mutations()) {
+  @Nullable Scheduled read(StoreWrite whole, Supplier<RecordImage> store) {
+    for (Mutation mutation : whole.mutations()) {
       if (mutation instanceof Mutation.Put(GroupRecord record, _)) {
         follow(record);
       }
     }
-    long index = write.position().index();
+    long index = whole.position().index();
     if (!watch.isFirst(index)) {
       return null;
     }
+    ErasureRules erasures = watch.erasures();
+    List<Command> visible = erasures.withoutLeaving(index, watch.commands(index));
+    StoreWrite write = erasures.withoutLeaving(whole);
     List<Executed> commands =
         BatchRules.expand(
-            watch.names().expand(watch.catalogue().read(watch.commands(index), write.mutations())),
+            watch.names().expand(watch.catalogue().read(visible, write.mutations())),
             write.mutations());
     List<CatalogueChange> changes =
         commands.stream().flatMap(each -> each.changes().stream()).toList();
@@ -116,6 +123,7 @@ final class EntryReading {
     missteps.addAll(
         watch.names().follow(index, write.mutations(), commands, published, logTimeMicros));
     missteps.addAll(watch.catalogue().check(index, write.mutations()));
+    missteps.addAll(erasures.check(whole, store));
     List<KeyStep> keySteps = KeyReading.steps(commands, published.accepted.keySet());
     keySteps.addAll(ledger.left());
     List<String> configured = configuredQueues(commands);

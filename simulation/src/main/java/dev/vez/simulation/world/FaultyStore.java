@@ -87,7 +87,7 @@ final class FaultyStore implements StateStore {
     if (world.logWatch().isNew(write.position().index())) {
       world.groups().follow(world.group(), write.mutations());
     }
-    Event.Scheduled scheduled = reading.read(write);
+    Event.Scheduled scheduled = reading.read(write, store::image);
     world.happened(
         new Event.EntryWritten(
             node.id(),

@@ -23,8 +23,11 @@ final class LogWatch {
   private UniqueKeyLedger names = new UniqueKeyLedger(new RecordImage(), ledger);
   private CatalogueReading catalogue = new CatalogueReading(new RecordImage());
 
+  private final ErasureRules erasures = new ErasureRules();
+
   /** A standalone node opened its store. Entries above {@code index} are lost. */
-  void reopened(long index, RecordImage image) {
+  void reopened(long index, RecordImage whole) {
+    RecordImage image = erasures.reopened(whole);
     reportedIndex = index;
     commands.clear();
     ledger = new MessageLedger(image);
@@ -69,6 +72,10 @@ final class LogWatch {
   /** Returns the queues and their settings after the last reported entry. */
   CatalogueReading catalogue() {
     return catalogue;
+  }
+
+  ErasureRules erasures() {
+    return erasures;
   }
 
   /** Returns the schedules and outcomes after the last reported entry. */
