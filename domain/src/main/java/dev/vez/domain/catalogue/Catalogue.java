@@ -300,6 +300,12 @@ public final class Catalogue {
           .namedAfter(tenant)
           .forEach(name -> targets.add(Target.ofLimit(name)));
     }
+    // A tenant "tokens" must not take the limit "llm:tokens" of all tenants with "llm:{tenant}".
+    for (SettingsRecord each : settings.all()) {
+      SharedLimitsSetting.of(each.own())
+          .entries()
+          .forEach(entry -> targets.remove(Target.ofLimit(entry)));
+    }
     for (Target target : targets) {
       SettingsRecord before = settings.of(target);
       if (!before.isEmpty()) {

@@ -165,6 +165,18 @@ class ErasuresTest {
   }
 
   @Test
+  void shouldKeepALimitOfAllTenantsThatHasTheNameOfTheTenantsLimit() {
+    declare("other", Settings.of(Setting.SHARED_LIMITS, List.of("customer:acme")));
+    override(Target.ofLimit("customer:acme"), Settings.of(Setting.CONCURRENCY, 5L));
+
+    erase();
+
+    assertThat(group.store.all(SharedLimitRecord.class))
+        .extracting(SharedLimitRecord::sharedLimit)
+        .containsExactly("customer:acme");
+  }
+
+  @Test
   void shouldStartNoJobOfTheTenantInQueuesThatItHasNotReached() {
     useEveryFeature("acme", "acme");
     QueueId later = declare("later", Settings.NONE);
