@@ -55,6 +55,11 @@ final class DocumentedSessionsIT {
           Map.entry("README.md", Map.of("./vez demo", "DemoIT runs it")),
           Map.entry(FIRST_QUEUE, Map.of("./vez server", STARTED)),
           Map.entry(
+              "docs/getting-started/installation.md",
+              Map.of(
+                  "pip install \"$PACKAGES\"/vez_server-*.whl",
+                  "needs the packages, see dist/check")),
+          Map.entry(
               "docs/reference/cli.md",
               Map.of(
                   "vez context add staging --addr https://staging.example.com:5555 --ca ca.pem"
@@ -237,7 +242,9 @@ final class DocumentedSessionsIT {
       assertThat(words.getFirst()).as("%s: %s", page, line).isIn("./vez", "vez");
       // Readers are asked at their terminal.
       Stream<String> confirmation =
-          line.contains("queue purge") ? Stream.of("--yes") : Stream.empty();
+          line.contains("queue purge") || line.contains("tenant erase")
+              ? Stream.of("--yes")
+              : Stream.empty();
       Invocation run =
           vez(Stream.concat(words.stream().skip(1), confirmation).toArray(String[]::new));
       if (!isShown) {
