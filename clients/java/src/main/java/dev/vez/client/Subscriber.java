@@ -783,6 +783,10 @@ final class Subscriber implements Consumer {
   void settled(Settling settling, long sentMillis) {
     stalledMillis = 0;
     settling.delivery().confirmed(System.nanoTime());
+    if (settling.verdict() instanceof Pause) {
+      releaseWaiting(); // The pause may apply to them.
+      flush();
+    }
     if (settling.kind() != Settling.Kind.EXTEND) {
       untrack(settling.delivery());
     } else {

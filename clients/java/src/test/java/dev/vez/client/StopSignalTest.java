@@ -51,6 +51,22 @@ final class StopSignalTest {
   }
 
   @Test
+  void shouldReleasePrefetchedJobsAfterAPause() {
+    broker.deliver("pausing", "next", "prefetched");
+    start(
+        HASTY.withPrefetch(3),
+        job -> {
+          if (job.text().equals("pausing")) {
+            throw new Pause(Duration.ofMinutes(1));
+          }
+          sleep(job);
+        });
+
+    until(() -> broker.released().contains("prefetched"));
+    assertThat(started).map(Job::text).doesNotContain("prefetched");
+  }
+
+  @Test
   void shouldOnlyLogThatACancelledJobHasPublishedNothing() {
     start(
         job -> {
