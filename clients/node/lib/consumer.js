@@ -280,7 +280,8 @@ class Consumer {
   #failed = []; // To ack or nack again soon.
   #unwanted = []; // Leases to release, of messages that will not start here.
   #unanswered = []; // For each request: `{ work, leaseId, isExtension, sentAt }` in the order of the results.
-  #sentAt = []; // When each of these requests was sent.
+  #requests = []; // For each of these requests: `{ at, unwanted }`, when it was sent and which such leases it releases.
+  #unreleased = []; // Such leases to release again soon.
   #stalledMs = 0; // Counted in timer ticks, so that a blocked event loop does not count.
   #isSending = false;
   #stopAt = Infinity; // When running handlers get the stop signal.
@@ -583,7 +584,7 @@ class Consumer {
         releases,
       };
       const sentAt = Date.now();
-      this.#sentAt.push(now);
+      this.#requests.push({ at: now, unwanted });
       this.#unanswered.push(
         [...nacked, ...due, ...acked, ...released].map((work) => ({
           work,
@@ -634,7 +635,11 @@ class Consumer {
     const failedBefore = this.#failed.length;
     let hasPaused = false;
     for (const { results, failure, failures } of settled) {
-      this.#prefetch.answered(performance.now() - this.#sentAt.shift());
+      const { at, unwanted } = this.#requests.shift();
+      this.#prefetch.answered(performance.now() - at);
+      if ([failure, ...failures.map((each) => each.failure)].some((each) => each && isHarmless(ofFailure(each)))) {
+        this.#unreleased.push(...unwanted); // A retry is harmless, because it names the lease.
+      }
       for (const [index, { work, leaseId, isExtension, sentAt }] of this.#unanswered.shift().entries()) {
         const isRefused = ['SETTLE_STATUS_LEASE_LOST', 'SETTLE_STATUS_NOT_FOUND'].includes(results[index]);
         if (!isExtension) {
@@ -755,6 +760,7 @@ class Consumer {
       this.#reconnect(`the broker has not responded to acks or lease extensions for ${this.#stalledMs} ms`);
     }
     this.#settled.push(...this.#failed.splice(0));
+    this.#unwanted.push(...this.#unreleased.splice(0));
     this.#sendNow();
     if (this.#endAt <= now) {
       this.#stream?.cancel();
@@ -843,8 +849,8 @@ class Consumer {
     this.#settled.forEach((work) => (work.isRepeated = true));
     this.#failed = [];
     this.#unanswered = [];
-    this.#sentAt = [];
-    this.#unwanted.push(...this.#prefetch.remove()); // After a leader change, they would stay leased.
+    // After a leader change, these would stay leased. This stream may not have reached the new leader.
+    this.#unwanted.push(...this.#requests.splice(0).flatMap(({ unwanted }) => unwanted), ...this.#prefetch.remove());
     for (const work of this.#unfinished) {
       work.extendAt = 0;
       this.#started = work;

@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { Client, Pause } from 'vez-client';
 import * as testing from 'vez-client/testing';
+import { Consumer } from '../lib/consumer.js';
 import { Prefetch } from '../lib/prefetch.js';
 import { clientOf, createQueue, depth, inFlight, logOf, messagesOf, until } from './support/index.mjs';
 
@@ -62,6 +63,34 @@ test('prefetches recent work only if jobs are short', () => {
   assert.deepEqual([wanted(9, 0), wanted(9, 1), wanted(9, 20), wanted(9, 1_000)], [0, 0, 19, 256]);
   assert.equal(wanted(11, 20), 0);
   assert.equal(wanted(9, 20, 11), 0);
+});
+
+test('repeats releases until the broker confirms them', async (t) => {
+  const leaseId = Buffer.from('a');
+  t.mock.method(Prefetch.prototype, 'remove').mock.mockImplementationOnce(() => [leaseId]);
+  const answer = (fields) => ({ settled: [{ results: [], failures: [], ...fields }], deliveries: [], stopped: [] });
+  const failed = answer({ failure: { code: 14, reason: 'OUTCOME_UNKNOWN' } });
+  // The first stream breaks, and the second reaches no leader. Each answer waits for a further release.
+  const streams = [[], [], [failed, answer({ results: ['SETTLE_STATUS_SETTLED'] })], []];
+  const released = [];
+  const open = () => {
+    const leaseIds = [];
+    const answers = streams[released.push(leaseIds) - 1] ?? [];
+    let count = 0;
+    return {
+      send: ({ settle }) => leaseIds.push(...(settle?.releases ?? [])),
+      receive: () => until(() => count === answers.length || count < leaseIds.length).then(() => answers[count++]),
+      bytesMax: () => 0,
+      end() {},
+      cancel() {},
+      error: { code: 'UNAVAILABLE' },
+    };
+  };
+  const cell = { nodes: { open, leave() {} }, publisher: { timeoutMs: HOUR_MS }, warn() {} };
+  const consumer = new Consumer(cell, 'q', () => {}, { concurrency: 1 }, { shutdownTimeoutMs: 0 });
+  t.after(() => consumer.shutDown());
+  await until(() => released.length >= streams.length);
+  assert.deepEqual(released.slice(0, streams.length), [[], [leaseId], [leaseId, leaseId], []]);
 });
 
 test('releases prefetched messages behind a slow job', async (t) => {

@@ -1,12 +1,15 @@
 """Workers fetch ahead for short jobs."""
 
 import threading
+from unittest.mock import Mock
 
 import pytest
 from harness import PATIENCE, messages_for, wait_until
 
 import vez
+from vez._consumer import Consumer
 from vez._prefetch import Prefetch
+from vez._proto import service_pb2
 
 BACKLOG = 3_000
 PREFETCHED_MIN = 5
@@ -62,6 +65,34 @@ def test_prefetches_recent_work_only_if_jobs_are_short():
     assert [wanted(0.009, jobs) for jobs in (0, 1, 20, 1_000)] == [0, 0, 19, 256]
     assert wanted(0.011, 20) == 0
     assert wanted(0.009, 20, now=0.011) == 0
+
+
+def test_repeats_releases_until_the_broker_confirms_them():
+    consumer = Consumer(Mock(publisher=Mock(timeout=60)), "q", Mock(has_ended=False), 1, 0, "worker")
+    consumer._prefetch.add(service_pb2.Delivery(lease_id=b"a"))
+
+    def releases():
+        with consumer._lock:
+            return list(consumer._next_request().settle.releases)
+
+    def answer(**fields):
+        with consumer._lock:
+            consumer._receive(service_pb2.SubscribeResponse(settled=[fields]))
+
+    for _ in range(2):  # The first new stream reaches no leader.
+        with consumer._lock:
+            consumer._leave_stream()
+        assert releases() == [b"a"]
+    answer(failure={"code": 14, "reason": "OUTCOME_UNKNOWN"})
+    threading.Thread(target=consumer._look, daemon=True).start()
+    try:
+        assert wait_until(releases) == [b"a"]
+    finally:
+        consumer._ended.set_result(None)
+    answer(results=[service_pb2.SETTLE_STATUS_SETTLED])
+    with consumer._lock:
+        consumer._leave_stream()
+    assert releases() == []
 
 
 def test_releases_messages_behind_a_slow_job(broker, client):

@@ -261,7 +261,8 @@ class Consumer:
         # For each request, its settlements in the order of their results: the attempt, and for an extension its lease
         # and when it was sent.
         self._unanswered: deque[list[tuple[_Attempt, tuple[bytes, int] | None]]] = deque()
-        self._sent_at: deque[float] = deque()  # When each of these requests was sent.
+        self._sent: deque[tuple[float, list[bytes]]] = deque()  # When each was sent, and its unwanted leases.
+        self._unreleased: list[bytes] = []  # Unwanted leases to release again soon.
         self._stop_at = math.inf  # When running handlers get the stop signal.
         self._end_at = math.inf  # When settlements that are not answered are given up.
         self._ignoring = 0  # Handlers that still run although their messages are settled. They keep their slots.
@@ -517,7 +518,7 @@ class Consumer:
             request.settle.done.extend(each.ack() for each in acked)
             request.settle.releases.extend([each.lease_id for each in released] + self._unwanted)
             sent_ms = _wall_ms()
-            self._sent_at.append(now)
+            self._sent.append((now, self._unwanted))
             self._unanswered.append(
                 [(each, None if each in sent else (each.lease_id, sent_ms)) for each in nacked + due + acked + released]
             )
@@ -555,7 +556,11 @@ class Consumer:
         failed_before, has_paused = len(self._failed), False
         is_ahead = len(self._prefetch) > self._free_slots
         for settled in response.settled:
-            self._prefetch.answered(time.monotonic() - self._sent_at.popleft())
+            sent_at, unwanted = self._sent.popleft()
+            self._prefetch.answered(time.monotonic() - sent_at)
+            failures = [settled.failure, *(each.failure for each in settled.failures)] if unwanted else []
+            if any(_errors.is_transient(_errors.of_failure(each)) for each in failures):
+                self._unreleased += unwanted  # A retry is harmless, because it names the lease.
             for index, (attempt, extended) in enumerate(self._unanswered.popleft()):
                 status = service_pb2.SETTLE_STATUS_FAILED if settled.HasField("failure") else settled.results[index]
                 if extended is None:
@@ -678,7 +683,8 @@ class Consumer:
                     )
                 self._prefetch.tick()
                 self._settled += self._failed
-                self._failed = []
+                self._unwanted += self._unreleased
+                self._failed, self._unreleased = [], []
                 if self._runner.has_ended:
                     if not self._is_stopping:
                         _LOG.warning("Queue %s: the worker stopped because its event loop is closed.", self._subject)
@@ -771,8 +777,9 @@ class Consumer:
         self._settled = self._unconfirmed()
         self._failed = []
         self._unanswered.clear()
-        self._sent_at.clear()
-        self._unwanted += self._prefetch.remove()  # After a leader change, they would stay leased.
+        # After a leader change, these would stay leased. This stream may not have reached the new leader.
+        self._unwanted += [lease_id for _, unwanted in self._sent for lease_id in unwanted] + self._prefetch.remove()
+        self._sent.clear()
         for each in self._busy():
             each.extend_at = 0
             self._started = each
