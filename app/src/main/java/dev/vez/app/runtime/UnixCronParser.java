@@ -33,8 +33,8 @@ public final class UnixCronParser implements CronParser {
     if (fields.length != 5) {
       throw new IllegalArgumentException("found " + fields.length + " fields");
     }
-    // Sunday is 0 at the start of a range, and 7 at its end.
-    long weekdays = WEEKDAY.parse(fields[4].replace("-SUN", "-7"));
+    // Sunday is 0 at the start of a range, and 7 at its end, unless the range has no other day.
+    long weekdays = WEEKDAY.parse(fields[4].replace("SUN-SUN", "0-0").replace("-SUN", "-7"));
     return new Matches(
         MINUTE.parse(fields[0]),
         HOUR.parse(fields[1]),
