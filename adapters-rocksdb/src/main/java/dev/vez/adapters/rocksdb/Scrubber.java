@@ -35,7 +35,7 @@ final class Scrubber implements AutoCloseable {
   private final CompactRangeOptions compaction =
       new CompactRangeOptions()
           .setExclusiveManualCompaction(false)
-          // The keys of deletions contain tenants too, and may have been moved to the last level.
+          // Tombstones contain tenant names too, and may be in the bottommost level.
           .setBottommostLevelCompaction(BottommostLevelCompaction.kForceOptimized)
           .setCanceled(false);
 

@@ -289,7 +289,7 @@ public final class Catalogue {
     return new ChangeSettings.Changed(after, settings.of(target.parent()));
   }
 
-  /** Removes a tenant's settings, and those of the limits that queues name after the tenant. */
+  /** Removes the settings of a tenant and of its per-tenant shared limits. */
   private CommandOutcome removeSettingsOf(String tenant) {
     TreeSet<Target> targets = new TreeSet<>();
     for (SettingsRecord each : settings.all()) {

@@ -223,7 +223,7 @@ class ErasuresTest {
         .anyMatch(it -> it.tenant().equals("other"));
   }
 
-  /** Whoever waits for a cancelled job must learn that it was cancelled. */
+  /** Cancellation keeps outcomes, so that waiting callers see it. Erasure removes them. */
   @Test
   void shouldRemoveTheOutcomesThatACancellationKeeps() {
     publish(message("acme", "acme").with(kept("acme")));

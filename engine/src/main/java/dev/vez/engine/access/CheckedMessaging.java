@@ -45,7 +45,7 @@ record CheckedMessaging(Caller caller, Messaging messaging) implements Messaging
   private @Nullable Rejection mayPublish(Permissions permissions, PublishInput input) {
     Rejection denial = QueuePermission.check(permissions, Grant.Kind.PRODUCE, input.queue());
     if (denial == null && isBound() && Catalogue.isDeadLetterName(input.queue())) {
-      // A pattern such as orders.* would otherwise lead around the limits of the queue.
+      // A pattern such as orders.* would otherwise bypass the queue's limits.
       return new Rejection.PermissionDenied(
           "an API key that is bound to a tenant cannot publish to a dead-letter queue");
     }

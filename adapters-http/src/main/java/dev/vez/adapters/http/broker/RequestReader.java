@@ -57,7 +57,7 @@ public final class RequestReader {
         new FairQuota<>("memory.request_bytes", "bytes for requests", memoryBytesMax, clientsMax);
   }
 
-  /** Lets the API keys of an address, such as that of a proxy, divide the address's share. */
+  /** Splits an IP address's memory quota by API key, for clients behind a shared proxy. */
   static void identify(Request request, String apiKey) {
     if (!apiKey.isEmpty()) {
       String key = Integer.toHexString(apiKey.hashCode());

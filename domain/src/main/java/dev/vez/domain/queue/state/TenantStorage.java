@@ -30,8 +30,8 @@ public final class TenantStorage {
   }
 
   /**
-   * Checks the dead-letter queue, its dead-letter queue, and so on. One without a backlog limit has
-   * that of its source.
+   * Checks each queue in the chain of dead-letter queues. A dead-letter queue without a backlog
+   * limit inherits the limit of its source queue.
    */
   public static @Nullable BacklogFull checkDeadLetters(MessageQueue queue, String tenant) {
     long max = queue.tenantSettings.backlogMax(tenant);
