@@ -595,13 +595,14 @@ export type Version = {
    */
   release: string;
   /**
-   * Identifies the encoding of stored data. A program can only restore checkpoints in its own format.
+   * The oldest machine version that the node supports. The machine version identifies the format of stored data, and
+   * the rules by which nodes apply the log.
    */
-  dataFormat: string;
+  oldestMachineVersion: number;
   /**
-   * Checksum of the definitions of `vez.v1`. It changes with every new call or field.
+   * The newest machine version that the node supports.
    */
-  protocol: string;
+  newestMachineVersion: number;
 };
 
 export type DescribeQueuesRequest = {
@@ -1093,11 +1094,6 @@ export type PreviewScriptResponse = {
 
 export type CreateCheckpointRequest = {
   /**
-   * Must be true: confirms that the caller stores `Checkpoint.version` with its copy. Older command
-   * lines would label the backup with their own version, so that no program could restore it.
-   */
-  recordsVersion: boolean;
-  /**
    * The Raft group whose state is copied; empty for `default`. Each group has its own checkpoint.
    */
   group: string;
@@ -1122,6 +1118,10 @@ export type Checkpoint = {
    * The version of the node that has created the checkpoint.
    */
   version: Version | null;
+  /**
+   * The machine version of the state. Only a program that supports it can restore the checkpoint.
+   */
+  machineVersion: number;
 };
 
 export type ReadCheckpointRequest = {

@@ -152,20 +152,22 @@ class ChangeScheduleResponse(_message.Message):
     def __init__(self) -> None: ...
 
 class Checkpoint(_message.Message):
-    __slots__ = ["created_at_ms", "digest", "files", "id", "log_index", "version"]
+    __slots__ = ["created_at_ms", "digest", "files", "id", "log_index", "machine_version", "version"]
     CREATED_AT_MS_FIELD_NUMBER: _ClassVar[int]
     DIGEST_FIELD_NUMBER: _ClassVar[int]
     FILES_FIELD_NUMBER: _ClassVar[int]
     ID_FIELD_NUMBER: _ClassVar[int]
     LOG_INDEX_FIELD_NUMBER: _ClassVar[int]
+    MACHINE_VERSION_FIELD_NUMBER: _ClassVar[int]
     VERSION_FIELD_NUMBER: _ClassVar[int]
     created_at_ms: int
     digest: str
     files: _containers.RepeatedCompositeFieldContainer[CheckpointFile]
     id: str
     log_index: int
+    machine_version: int
     version: Version
-    def __init__(self, id: _Optional[str] = ..., log_index: _Optional[int] = ..., created_at_ms: _Optional[int] = ..., digest: _Optional[str] = ..., files: _Optional[_Iterable[_Union[CheckpointFile, _Mapping]]] = ..., version: _Optional[_Union[Version, _Mapping]] = ...) -> None: ...
+    def __init__(self, id: _Optional[str] = ..., log_index: _Optional[int] = ..., created_at_ms: _Optional[int] = ..., digest: _Optional[str] = ..., files: _Optional[_Iterable[_Union[CheckpointFile, _Mapping]]] = ..., version: _Optional[_Union[Version, _Mapping]] = ..., machine_version: _Optional[int] = ...) -> None: ...
 
 class CheckpointFile(_message.Message):
     __slots__ = ["bytes", "name", "revision"]
@@ -206,12 +208,10 @@ class CreateApiKeyResponse(_message.Message):
     def __init__(self, key_id: _Optional[str] = ..., key: _Optional[str] = ...) -> None: ...
 
 class CreateCheckpointRequest(_message.Message):
-    __slots__ = ["group", "records_version"]
+    __slots__ = ["group"]
     GROUP_FIELD_NUMBER: _ClassVar[int]
-    RECORDS_VERSION_FIELD_NUMBER: _ClassVar[int]
     group: str
-    records_version: bool
-    def __init__(self, records_version: bool = ..., group: _Optional[str] = ...) -> None: ...
+    def __init__(self, group: _Optional[str] = ...) -> None: ...
 
 class CreateGroupRequest(_message.Message):
     __slots__ = ["limits", "name", "nodes", "queues"]
@@ -1076,14 +1076,14 @@ class TenantUse(_message.Message):
     def __init__(self, tenant: _Optional[str] = ..., worker_ms: _Optional[int] = ...) -> None: ...
 
 class Version(_message.Message):
-    __slots__ = ["data_format", "protocol", "release"]
-    DATA_FORMAT_FIELD_NUMBER: _ClassVar[int]
-    PROTOCOL_FIELD_NUMBER: _ClassVar[int]
+    __slots__ = ["newest_machine_version", "oldest_machine_version", "release"]
+    NEWEST_MACHINE_VERSION_FIELD_NUMBER: _ClassVar[int]
+    OLDEST_MACHINE_VERSION_FIELD_NUMBER: _ClassVar[int]
     RELEASE_FIELD_NUMBER: _ClassVar[int]
-    data_format: str
-    protocol: str
+    newest_machine_version: int
+    oldest_machine_version: int
     release: str
-    def __init__(self, release: _Optional[str] = ..., data_format: _Optional[str] = ..., protocol: _Optional[str] = ...) -> None: ...
+    def __init__(self, release: _Optional[str] = ..., oldest_machine_version: _Optional[int] = ..., newest_machine_version: _Optional[int] = ...) -> None: ...
 
 class WaitingTenants(_message.Message):
     __slots__ = ["limit", "reason", "shared_limit", "tenants"]

@@ -1229,7 +1229,7 @@ final class BrokerCommandsTest {
                 "",
                 "Error: the broker at "
                     + broker.address()
-                    + " does not support this call; cluster commands require cluster.enabled\n"));
+                    + " does not support this call; cluster commands require cluster.enabled, and other commands may need a newer broker\n"));
   }
 
   @Test

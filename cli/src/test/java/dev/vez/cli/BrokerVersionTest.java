@@ -32,8 +32,8 @@ final class BrokerVersionTest {
         "publish orders hello",
         "backup create target/backups"
       })
-  void shouldRejectABrokerWithAnotherProtocol(String command) {
-    broker.version = Version.newBuilder().setRelease("vez 9.9.9").setProtocol("other").build();
+  void shouldRejectABrokerWithoutACommonMachineVersion(String command) {
+    broker.version = supporting(98, 99);
     assertRejected(command, "runs vez 9.9.9");
 
     broker.version = null;
@@ -45,7 +45,8 @@ final class BrokerVersionTest {
     broker.checkpoint =
         Checkpoint.newBuilder()
             .setDigest("d")
-            .setVersion(Version.newBuilder().setRelease("vez 9.9.9").setDataFormat("other"))
+            .setVersion(Version.newBuilder().setRelease("vez 9.9.9"))
+            .setMachineVersion(99)
             .addFiles(CheckpointFile.newBuilder().setName("CURRENT").setRevision("1"))
             .build();
 
@@ -56,7 +57,23 @@ final class BrokerVersionTest {
     assertThat(created.err()).isEmpty();
     assertThat(verified.code()).isEqualTo(1);
     assertThat(verified.err())
-        .contains("vez 9.9.9 with data format other", ThisProgram.VERSION.release());
+        .contains("vez 9.9.9 with machine version 99", ThisProgram.VERSION.release());
+  }
+
+  @Test
+  void shouldUseANewerBrokerButNotExportItsSettings() {
+    broker.version = supporting(1, 99);
+
+    assertRejected("export", "runs vez 9.9.9");
+    assertThat(Invocation.of("queue", "list", "--addr", broker.address()).code()).isZero();
+  }
+
+  private static Version supporting(int oldest, int newest) {
+    return Version.newBuilder()
+        .setRelease("vez 9.9.9")
+        .setOldestMachineVersion(oldest)
+        .setNewestMachineVersion(newest)
+        .build();
   }
 
   private void assertRejected(String command, String brokerVersion) {

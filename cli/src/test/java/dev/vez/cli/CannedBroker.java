@@ -2,7 +2,6 @@ package dev.vez.cli;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.MessageLite;
-import dev.vez.app.runtime.ThisProgram;
 import dev.vez.protos.vez.v1.CancelAllRequest;
 import dev.vez.protos.vez.v1.CancelAllResponse;
 import dev.vez.protos.vez.v1.CancelRequest;
@@ -133,7 +132,7 @@ final class CannedBroker implements AutoCloseable {
 
   /** The broker's version; null if it is too old to report one. */
   volatile @Nullable Version version =
-      Version.newBuilder().setProtocol(ThisProgram.VERSION.protocol()).build();
+      Version.newBuilder().setOldestMachineVersion(1).setNewestMachineVersion(1).build();
 
   /** Failure of all calls, if set. */
   volatile @Nullable Status failure;

@@ -43,7 +43,7 @@ final class ClusterCommandsTest {
                 "",
                 "Error: the broker at "
                     + broker.address()
-                    + " does not support this call; cluster commands require cluster.enabled\n"));
+                    + " does not support this call; cluster commands require cluster.enabled, and other commands may need a newer broker\n"));
   }
 
   @Test

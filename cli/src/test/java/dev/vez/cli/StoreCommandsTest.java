@@ -17,7 +17,8 @@ final class StoreCommandsTest {
   @ParameterizedTest
   @CsvSource({
     "'', an older version",
-    "'version=vez 9.9.9 (abc)\nformat=x', vez 9.9.9 (abc)",
+    "'version=vez 9.9.9 (abc)\nmachine_version=x', vez 9.9.9 (abc)",
+    "'version=vez 9.9.9 (abc)\nmachine_version=99', vez 9.9.9 (abc) with machine version 99",
   })
   void shouldSayThatAnotherVersionHasWrittenTheData(String written, String version)
       throws IOException {

@@ -31,6 +31,7 @@ import dev.vez.ports.storage.StoreException;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -41,6 +42,8 @@ import org.jspecify.annotations.Nullable;
  * <p>It owns no threads. Everything runs on the executors and timers that it is given.
  */
 public final class Engine {
+
+  private static final long HOLD_CHECK_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   private final NodeResources node;
   private final EnginePorts ports;
@@ -117,6 +120,7 @@ public final class Engine {
         new GroupPorts(
             ports.clock(),
             ports.files().clockOffset(catalogue.group().number()),
+            ports.files()::recordMachineVersion,
             ports.timers(),
             ports.executors(),
             ports.stores(),
@@ -274,8 +278,7 @@ public final class Engine {
     switch (current) {
       case GroupStatus.Leading _ -> {
         if (node.isStandalone() && id().isDefault()) {
-          // This node is the only replica, so no other node has to support the new version.
-          group.replica().raiseMachineVersion(options.newestMachineVersion());
+          upgradeStandalone();
         }
         openOnceReady();
       }
@@ -291,6 +294,15 @@ public final class Engine {
       case GroupStatus.Starting(), GroupStatus.LeaderUnknown(), GroupStatus.Stopped() -> {}
     }
     node.onStatus().accept(id(), current);
+  }
+
+  /** This node is the only replica, so only the operator can hold an upgrade back. */
+  private void upgradeStandalone() {
+    if (!group.catalogue().config().isUpgradeHeld()) {
+      group.replica().raiseMachineVersion(options.newestMachineVersion());
+    } else if (isLeading() && group.catalogue().machineVersion() < options.newestMachineVersion()) {
+      ports.timers().schedule(HOLD_CHECK_NANOS, this::upgradeStandalone);
+    }
   }
 
   private static String problem(Throwable cause) {

@@ -32,7 +32,26 @@ class MachineVersionTest {
     node.scheduler.advanceMillis(100);
 
     assertThat(versions()).containsExactly(NEW);
+    assertThat(node.files.machineVersion()).isEqualTo(NEW);
     assertThat(node.summary("orders").depth()).isOne();
+  }
+
+  @Test
+  void shouldRaiseTheVersionOnlyWhenTheHoldEnds() {
+    node.start();
+    assertThat(node.rejected(node.engine().config().setConfig("upgrade.hodl", "true")))
+        .asString()
+        .contains("upgrade.hold");
+    node.accepted(node.engine().config().setConfig("upgrade.hold", "true"));
+    node.crashAndRestart(TestNode.OPTIONS.withNewestMachineVersion(NEW));
+    node.scheduler.advanceMillis(60_000);
+    assertThat(versions()).containsExactly(OLD);
+    assertThat(node.files.machineVersion()).isEqualTo(OLD);
+
+    node.accepted(node.engine().config().setConfig("upgrade.hold", "false"));
+    node.scheduler.advanceMillis(1_100);
+
+    assertThat(versions()).containsExactly(NEW);
   }
 
   @Test

@@ -105,7 +105,7 @@ class RelayTest {
 
   @Test
   void shouldNotExecuteACallThatANodeOfAnotherVersionRelays() {
-    ProgramVersion newer = new ProgramVersion("vez 2.0.0", "f1", "p2");
+    ProgramVersion newer = new ProgramVersion("vez 2.0.0", 3, 4);
     Leaders known = new Leaders();
     known.add(leader);
     try (GrpcPeerTransport newerPeers = new GrpcPeerTransport(TestNodeTls.of(3), newer);

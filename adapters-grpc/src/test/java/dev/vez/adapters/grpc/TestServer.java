@@ -23,7 +23,7 @@ import java.util.concurrent.CompletableFuture;
 /** A server with fake use cases on a free loopback port, and channels to it. */
 public final class TestServer implements AutoCloseable {
 
-  public static final ProgramVersion VERSION = new ProgramVersion("vez 1.0.0", "f1", "p1");
+  public static final ProgramVersion VERSION = new ProgramVersion("vez 1.0.0", 1, 2);
 
   public final FakeMessaging messaging = new FakeMessaging();
   final FakeQueueAdmin admin = new FakeQueueAdmin();

@@ -17,7 +17,6 @@ import dev.vez.ports.api.QueueStats.SharedLimitStats;
 import dev.vez.ports.api.QueueSummary;
 import dev.vez.ports.delivery.MessageContent;
 import dev.vez.protos.vez.v1.ApiKey;
-import dev.vez.protos.vez.v1.CreateCheckpointRequest;
 import dev.vez.protos.vez.v1.DeclareRequest;
 import dev.vez.protos.vez.v1.GetVersionRequest;
 import dev.vez.protos.vez.v1.ListApiKeysRequest;
@@ -163,8 +162,8 @@ class VezAdminTest {
         .isEqualTo(
             Version.newBuilder()
                 .setRelease("vez 1.0.0")
-                .setDataFormat("f1")
-                .setProtocol("p1")
+                .setOldestMachineVersion(1)
+                .setNewestMachineVersion(2)
                 .build());
   }
 
@@ -187,14 +186,5 @@ class VezAdminTest {
       assertThat(failure.code()).isEqualTo(Status.Code.INVALID_ARGUMENT);
       assertThat(failure.text()).contains("unknown field 99 in vez.v1.", "upgrade the broker");
     }
-  }
-
-  @Test
-  void shouldNotLetAnOlderCommandLineLabelABackup() {
-    Failure failure =
-        Failure.of(() -> client.createCheckpoint(CreateCheckpointRequest.getDefaultInstance()));
-
-    assertThat(failure.code()).isEqualTo(Status.Code.INVALID_ARGUMENT);
-    assertThat(failure.text()).contains("this CLI is older", "vez 1.0.0");
   }
 }

@@ -6,12 +6,9 @@ import dev.vez.adapters.rocksdb.folder.StoreFolders;
 import dev.vez.app.config.HostAndPort;
 import dev.vez.app.runtime.DiskSpace;
 import dev.vez.app.runtime.FilePermissions;
-import dev.vez.app.runtime.ThisProgram;
 import dev.vez.domain.id.GroupId;
-import dev.vez.engine.BuildVersion;
 import dev.vez.ports.storage.DamagedStoreException;
 import java.io.IOException;
-import java.io.StringReader;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
@@ -22,7 +19,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
-import java.util.Properties;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -39,8 +35,6 @@ final class DataFolder implements AutoCloseable {
 
   private static final String LOCK_FILE = "lock";
   private static final String MEMBERS_FILE = "members";
-  private static final String VERSION_FILE = "version";
-
   private static final String INCOMPLETE = "incomplete";
   private static final String NATIVE_LIBRARIES = "native";
 
@@ -49,19 +43,13 @@ final class DataFolder implements AutoCloseable {
       Set.of(
           "lost+found",
           LOCK_FILE,
-          VERSION_FILE,
-          VERSION_FILE + ".new",
+          VersionFile.NAME,
+          VersionFile.NAME + ".new",
           ClockOffsetFile.NAME,
           ClockOffsetFile.NAME + ".new",
           INCOMPLETE,
           NATIVE_LIBRARIES,
           DiskSpace.START_RESERVE);
-
-  /** Version of the names and places of files. */
-  private static final int LAYOUT = 2;
-
-  /** Identifies the format of everything in the folder. */
-  private static final String FORMAT = LAYOUT + "." + ThisProgram.DATA_FORMAT;
 
   private final Path path;
   private final FileChannel lock;
@@ -76,7 +64,7 @@ final class DataFolder implements AutoCloseable {
    * read the messages in it.
    *
    * @throws StartFailure if it cannot be created, another server uses it, or it contains data of
-   *     another program, in the format of another version, or of a restore that did not finish
+   *     another program, of an unsupported machine version, or of a restore that did not finish
    */
   static DataFolder open(Path folder) {
     return open(folder, /* isIncomplete= */ false);
@@ -183,40 +171,11 @@ final class DataFolder implements AutoCloseable {
     }
   }
 
-  /**
-   * A new folder gets a file with the version and the format of its data. Without this check, data
-   * in another format would look damaged.
-   */
   private void checkVersion() throws IOException {
-    Path file = path.resolve(VERSION_FILE);
-    if (!hasStores()) {
-      IdentityFile.replace(
-          file,
-          """
-          # The version that created this folder. Versions with another format cannot read it.
-          version=%s
-          format=%s
-          """
-              .formatted(BuildVersion.text(), FORMAT));
-      return;
-    }
-    Properties written = new Properties();
-    if (Files.exists(file)) {
-      written.load(new StringReader(Files.readString(file, StandardCharsets.ISO_8859_1)));
-    }
-    if (!FORMAT.equals(written.getProperty("format"))) {
-      throw new StartFailure(
-          """
-          the data in %s was written by %s; this is %s, which cannot read its format
-          Nothing was changed. Either continue with the version that wrote it, or start this version
-          with a new data folder (--data-dir) after workers have drained the queues.
-          The steps are in docs/operations/recovery.md."""
-              .formatted(
-                  path,
-                  written.getProperty(
-                      "version",
-                      "an older version (or its \"version\" file is missing or damaged)"),
-                  BuildVersion.text()));
+    if (hasStores()) {
+      VersionFile.requireSupported(path);
+    } else {
+      VersionFile.create(path);
     }
   }
 

@@ -16,8 +16,9 @@ import java.util.stream.Collectors;
 import java.util.zip.CRC32C;
 
 /**
- * Keeps the clock offsets and the list of replicas in a data folder. The files about named groups
- * are next to the stores, so a restore or a rebuild moves them all with one rename.
+ * Keeps the clock offsets, the machine version and the list of replicas in a data folder. The files
+ * about named groups are next to the stores, so a restore or a rebuild moves them all with one
+ * rename.
  *
  * @param stores parent of the group folders
  */
@@ -83,6 +84,15 @@ record DiskNodeFiles(Path dataFolder, Path stores) implements NodeFiles {
           listFile(), withChecksum("directory " + list.directoryIndex() + "\n" + replicas));
     } catch (IOException e) {
       throw new StoreException("Cannot write " + listFile(), e);
+    }
+  }
+
+  @Override
+  public void recordMachineVersion(int version) {
+    try {
+      VersionFile.raise(dataFolder, version);
+    } catch (IOException e) {
+      throw new StoreException("Cannot write " + dataFolder.resolve(VersionFile.NAME), e);
     }
   }
 

@@ -167,11 +167,13 @@ public final class RestoredFolder implements AutoCloseable {
         throw new StoreException("the store contains no log entry");
       }
       Contents contents = contentsOf(machine);
+      DiskNodeFiles files = new DiskNodeFiles(folder.path(), stores());
+      files.recordMachineVersion(machine.machineVersion());
       RestoredState.apply(
           RestoredState.firstEntry(store, machine, machine.queries().settings().get()),
           machine,
           store,
-          new DiskNodeFiles(folder.path(), stores()).clockOffset(group));
+          files.clockOffset(group));
       return contents;
     }
   }

@@ -21,6 +21,7 @@ import dev.vez.app.tls.CertificateProblem;
 import dev.vez.app.tls.GeneratedSecret;
 import dev.vez.app.tls.NodeCertificate;
 import dev.vez.app.tls.ServerCertificate;
+import dev.vez.domain.statemachine.UnsupportedMachineVersionException;
 import dev.vez.engine.Engine;
 import dev.vez.engine.access.ClientAccess;
 import dev.vez.engine.group.GroupStatus;
@@ -68,7 +69,7 @@ public final class VezServer implements AutoCloseable {
   private final CountDownLatch closed = new CountDownLatch(1);
 
   /** Why this server has closed itself; null if it has not. */
-  private volatile @Nullable StartFailure damage;
+  private volatile @Nullable StartFailure stopReason;
 
   private int port;
   private int httpPort;
@@ -156,16 +157,16 @@ public final class VezServer implements AutoCloseable {
               }
               for (Engine engine : parts.node().engines()) {
                 if (engine.status() instanceof GroupStatus.Failed(var cause)) {
-                  damage(cause).ifPresent(this::stopBecauseOf);
+                  fatal(cause).ifPresent(this::stopBecauseOf);
                 }
               }
             });
   }
 
-  /** The next start rebuilds a node of a cluster from its peers. */
+  /** After damage, the next start rebuilds a node of a cluster from its peers. */
   private void stopBecauseOf(StartFailure found) {
-    if (damage == null) {
-      damage = found;
+    if (stopReason == null) {
+      stopReason = found;
       Thread.ofPlatform().name("stop").start(this::close);
     }
   }
@@ -328,18 +329,25 @@ public final class VezServer implements AutoCloseable {
       return parts;
     } catch (CompletionException failure) {
       Throwable cause = failure.getCause() == null ? failure : failure.getCause();
-      throw damage(cause)
+      throw fatal(cause)
           .orElseGet(
               () -> new StartFailure("cannot recover the stored state: " + textOf(cause), cause));
     } catch (StartFailure told) {
       throw told;
     } catch (RuntimeException failure) {
-      throw damage(failure)
+      throw fatal(failure)
           .orElseGet(() -> new StartFailure("cannot open the store: " + textOf(failure), failure));
     }
   }
 
-  private Optional<StartFailure> damage(Throwable failure) {
+  /** Explains a failure with which the node cannot run; empty for any other. */
+  private Optional<StartFailure> fatal(Throwable failure) {
+    if (failure instanceof UnsupportedMachineVersionException) {
+      return Optional.of(
+          new StartFailure(
+              "cannot continue with " + ThisProgram.VERSION.release() + ": " + failure.getMessage(),
+              failure));
+    }
     return RecoveryAdvice.forDamage(
         failure,
         config.dataFolder().toAbsolutePath().normalize(),
@@ -414,12 +422,13 @@ public final class VezServer implements AutoCloseable {
   /**
    * Waits until the server has been closed.
    *
-   * @throws StartFailure if it has closed itself because stored data is damaged
+   * @throws StartFailure if it has closed itself because stored data is damaged, or needs a newer
+   *     release
    */
   public void awaitClosed() throws InterruptedException {
     closed.await();
-    if (damage != null) {
-      throw damage;
+    if (stopReason != null) {
+      throw stopReason;
     }
   }
 

@@ -140,7 +140,7 @@ final class ClusterBootstrapTest {
             "cluster.secret=" + secret,
             "cluster.bind_addr=" + address,
             "cluster.advertise_client_addr=127.0.0.1:5555");
-    ProgramVersion other = new ProgramVersion("vez 9.9.9", "other", ThisProgram.VERSION.protocol());
+    ProgramVersion other = new ProgramVersion("vez 9.9.9", 98, 99);
     try (VezServer server = VezServer.start(founder);
         VezClient client =
             VezClient.of(

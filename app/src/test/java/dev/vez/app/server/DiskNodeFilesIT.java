@@ -62,6 +62,15 @@ class DiskNodeFilesIT {
     assertThat(files().clockOffset(2).load()).hasValue(12);
   }
 
+  @Test
+  void shouldNeverLowerTheRecordedMachineVersion() {
+    files().recordMachineVersion(99);
+    files().recordMachineVersion(1);
+
+    assertThatThrownBy(() -> VersionFile.requireSupported(folder))
+        .hasMessageContaining("with machine version 99");
+  }
+
   private DiskNodeFiles files() {
     return new DiskNodeFiles(folder, folder);
   }

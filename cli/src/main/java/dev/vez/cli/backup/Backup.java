@@ -24,7 +24,7 @@ import java.util.regex.Pattern;
  * @param id creation time, such as 2026-12-23T08-15-00.042Z
  * @param broker name of the broker or cluster
  * @param version version of the broker that was backed up
- * @param format data format of that version
+ * @param machineVersion the highest machine version of its groups
  * @param queues number of queues, including dead-letter queues
  * @param messages number of messages in any state, counted just after the checkpoint
  * @param logIndex log index of the last entry included, in the group {@code default}
@@ -34,7 +34,7 @@ record Backup(
     String id,
     String broker,
     String version,
-    String format,
+    int machineVersion,
     long queues,
     long messages,
     long logIndex,
@@ -53,7 +53,7 @@ record Backup(
   /** Enough for 100,000 files. */
   private static final int MANIFEST_BYTES_MAX = 16 << 20;
 
-  private static final String FIRST_LINE = "vez backup 2\n";
+  private static final String FIRST_LINE = "vez backup 3\n";
 
   private static final Pattern HEADER =
       Pattern.compile(
@@ -62,7 +62,7 @@ record Backup(
               name (?<id>\\p{Graph}+)
               broker (?<broker>\\p{Graph}+)
               version (?<version>\\p{Print}+)
-              format (?<format>\\p{Graph}+)
+              machine-version (?<machine>\\d{1,9})
               queues (?<queues>\\d{1,18})
               messages (?<messages>\\d{1,18})
               log-index (?<index>\\d{1,18})
@@ -103,12 +103,11 @@ record Backup(
 
   /** Returns why this program cannot restore the backup even if it is intact; empty if it can. */
   Optional<String> versionProblem() {
-    return format.equals(ThisProgram.DATA_FORMAT)
+    return ThisProgram.VERSION.supports(machineVersion)
         ? Optional.empty()
         : Optional.of(
-            "it was created by %s with data format %s, but this is %s with data format %s; use the version that created it"
-                .formatted(
-                    version, format, ThisProgram.VERSION.release(), ThisProgram.DATA_FORMAT));
+            "it was created by %s with machine version %d, but this is %s; use the version that created it"
+                .formatted(version, machineVersion, ThisProgram.VERSION.describe()));
   }
 
   /** Returns the content of the manifest. */
@@ -117,7 +116,7 @@ record Backup(
     text.append("name ").append(id).append('\n');
     text.append("broker ").append(broker).append('\n');
     text.append("version ").append(version).append('\n');
-    text.append("format ").append(format).append('\n');
+    text.append("machine-version ").append(machineVersion).append('\n');
     text.append("queues ").append(queues).append('\n');
     text.append("messages ").append(messages).append('\n');
     text.append("log-index ").append(logIndex).append('\n');
@@ -164,7 +163,7 @@ record Backup(
         id,
         header.group("broker"),
         header.group("version"),
-        header.group("format"),
+        Integer.parseInt(header.group("machine")),
         Long.parseLong(header.group("queues")),
         Long.parseLong(header.group("messages")),
         Long.parseLong(header.group("index")),

@@ -119,7 +119,7 @@ final class BackupCreateCommand extends BrokerCommand {
             NAME.format(Instant.ofEpochMilli(checkpoint.getCreatedAtMs())),
             broker,
             checkpoint.getVersion().getRelease(),
-            checkpoint.getVersion().getDataFormat(),
+            all.machineVersion(),
             queues.size(),
             queues.stream()
                 .mapToLong(

@@ -21,7 +21,7 @@ import picocli.CommandLine.Command;
     description = {
       "Verifies the checksums of all backups in a folder or bucket. Fails if a backup is"
           + " damaged or",
-      "uses another version's data format, or if there are no backups."
+      "needs another release of Vez, or if there are no backups."
     },
     footer = {"", "Example: vez backup verify /backups/vez"})
 final class BackupVerifyCommand extends BackupSubcommand {

@@ -92,10 +92,8 @@ final class BrokerCheckpoints {
     Checkpoint checkpoint =
         session.callForLong(
             VezAdminGrpc.getCreateCheckpointMethod(),
-            CreateCheckpointRequest.newBuilder()
-                .setRecordsVersion(true)
-                .setGroup(group.getName())
-                .build());
+            CreateCheckpointRequest.newBuilder().setGroup(group.getName()).build());
+
     checkpoints.put(group, checkpoint);
     // Files of different groups can have the same name and revision.
     String prefix = group.getNumber() == 0 ? "" : "g" + group.getNumber() + "-";
@@ -123,9 +121,17 @@ final class BrokerCheckpoints {
         && queues.stream().map(QueueInfo::getGroup).allMatch(names::contains);
   }
 
-  /** The checkpoint of {@code default}, which is the oldest. All nodes have its data format. */
+  /** The checkpoint of {@code default}, which is the oldest. */
   Checkpoint first() {
     return checkpoints.values().iterator().next();
+  }
+
+  /** The highest machine version of all groups. They differ for a moment while it is raised. */
+  int machineVersion() {
+    return checkpoints.values().stream()
+        .mapToInt(Checkpoint::getMachineVersion)
+        .max()
+        .orElseThrow();
   }
 
   /** The queues just after the checkpoints. */

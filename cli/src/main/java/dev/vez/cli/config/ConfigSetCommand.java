@@ -32,7 +32,7 @@ final class ConfigSetCommand extends BrokerCommand {
       Pattern.compile(
           "(throttle|concurrency|paused|idempotency)\\..+|(backlog|weight)\\..+/.+"
               + "|queue\\..+\\.(max_attempts|max_per_consumer|max_retry_delay_ms|fair_by)"
-              + "|backup\\.(latest|broker)|groups\\.per_queue");
+              + "|backup\\.(latest|broker)|groups\\.per_queue|upgrade\\.hold");
 
   @Parameters(index = "0", paramLabel = "KEY", description = "Key, up to 256 bytes.")
   private String key = "";

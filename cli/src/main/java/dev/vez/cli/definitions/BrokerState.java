@@ -39,6 +39,7 @@ record BrokerState(
     ListGroupsResponse groups) {
 
   static BrokerState read(BrokerSession session) {
+    session.requireKnownSettings();
     return new BrokerState(targets(session), config(session), apiKeys(session), session.groups());
   }
 
@@ -103,9 +104,10 @@ record BrokerState(
           .filter(Objects::nonNull)
           .forEach(portable.config()::remove);
     }
-    // Importing these would give another broker this broker's name and backup time.
+    // Importing these would give another broker this broker's name, backup time and upgrade hold.
     portable.config().remove(ConfigView.BACKUP_BROKER);
     portable.config().remove(ConfigView.LATEST_BACKUP);
+    portable.config().remove(ConfigView.UPGRADE_HOLD);
     return portable;
   }
 

@@ -2,6 +2,8 @@ package dev.vez.cli.relay;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.protobuf.UnknownFieldSet;
+import dev.vez.ports.delivery.MessageContent;
 import dev.vez.protos.vez.v1.NewMessage;
 
 /**
@@ -66,7 +68,7 @@ record Row(
           "options: must be NULL or an encoded vez.v1.NewMessage", e);
     }
     require(
-        parsed.getUnknownFields().isEmpty() && parsed.getRepeat().getUnknownFields().isEmpty(),
+        canPassOn(parsed.getUnknownFields()) && canPassOn(parsed.getRepeat().getUnknownFields()),
         "options: unknown field. Upgrade the relay");
     require(
         parsed.getHeadersCount() + parsed.getLimitsCount() <= ELEMENTS_MAX,
@@ -75,6 +77,19 @@ record Row(
         !parsed.hasBatch() && parsed.getBatchTimeoutMs() == 0,
         "options: a batch cannot use the outbox. Publish a job that opens the batch");
     return parsed;
+  }
+
+  /**
+   * Whether the fields concern only clients. Protobuf groups, or too many fields, would fail the
+   * whole request.
+   */
+  private static boolean canPassOn(UnknownFieldSet fields) {
+    return fields.getSerializedSize() <= ELEMENTS_MAX
+        && fields.asMap().entrySet().stream()
+            .allMatch(
+                each ->
+                    each.getKey() >= MessageContent.FIRST_IGNORABLE_FIELD
+                        && each.getValue().getGroupList().isEmpty());
   }
 
   private static void require(boolean isValid, String problem) {

@@ -31,6 +31,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.logging.Level;
 import java.util.logging.Logger;
 import java.util.stream.Collectors;
@@ -69,7 +70,7 @@ public final class BrokerSession implements AutoCloseable {
   /**
    * Connects to the broker.
    *
-   * @throws CommandFailure if no broker answers in time, the broker has another protocol, or a file
+   * @throws CommandFailure if no broker answers in time, the broker is incompatible, or a file
    *     cannot be read
    * @throws IllegalArgumentException if an option is invalid
    */
@@ -86,7 +87,7 @@ public final class BrokerSession implements AutoCloseable {
             client.timeout());
     try {
       session.connect();
-      session.checkVersion();
+      session.requireVersion(ThisProgram.VERSION::isCompatibleWith);
       return session;
     } catch (CommandFailure failure) {
       session.close();
@@ -140,19 +141,31 @@ public final class BrokerSession implements AutoCloseable {
     }
   }
 
-  /** A broker with another protocol could ignore or misread the fields of a request. */
-  private void checkVersion() {
+  /**
+   * Checks that this CLI knows all settings of the broker, for commands that would otherwise drop
+   * some.
+   *
+   * @throws CommandFailure if the broker is newer
+   */
+  public void requireKnownSettings() {
+    requireVersion(broker -> ThisProgram.VERSION.supports(broker.newestMachineVersion()));
+  }
+
+  private void requireVersion(Predicate<ProgramVersion> isSupported) {
     String release;
     try {
       Version broker =
           callRepeatable(
               VezAdminGrpc.getGetVersionMethod(), GetVersionRequest.getDefaultInstance());
-      if (broker.getProtocol().equals(ThisProgram.VERSION.protocol())) {
+      ProgramVersion version =
+          new ProgramVersion(
+              broker.getRelease(),
+              broker.getOldestMachineVersion(),
+              broker.getNewestMachineVersion());
+      if (isSupported.test(version)) {
         return;
       }
-      release =
-          new ProgramVersion(broker.getRelease(), broker.getDataFormat(), broker.getProtocol())
-              .describe();
+      release = version.describe();
     } catch (CommandFailure failure) {
       if (!(failure.getCause() instanceof VezException cause
           && cause.code() == VezException.Code.UNIMPLEMENTED)) {
@@ -295,7 +308,7 @@ public final class BrokerSession implements AutoCloseable {
       case UNIMPLEMENTED ->
           "the broker at "
               + place
-              + " does not support this call; cluster commands require cluster.enabled";
+              + " does not support this call; cluster commands require cluster.enabled, and other commands may need a newer broker";
       case UNAUTHENTICATED -> text.contains("API key") ? text + keyAdvice() : text;
       default -> text;
     };

@@ -1,9 +1,10 @@
 package dev.vez.domain.statemachine;
 
 /**
- * Versions of the rules by which a state machine applies entries. Each group stores the version
- * that it uses. All replicas follow the rules of that version, even if they support newer ones, so
- * that they reach the same state while the nodes of a cluster are upgraded one by one. {@link
+ * Versions of the rules by which a state machine applies entries, and of the data that it writes:
+ * records, log entries, snapshots and backups. Each group stores the version that it uses. All
+ * replicas follow the rules of that version, even if they support newer ones, so that they reach
+ * the same state while the nodes of a cluster are upgraded one by one. {@link
  * dev.vez.domain.command.RaiseMachineVersion} raises the version.
  *
  * <p>To change the rules, increment {@link #NEWEST}, add a constant for the change, and keep the

@@ -110,6 +110,7 @@ public final class CheckpointService implements Checkpoints {
               state.appliedIndex(),
               clock.wallMillis(),
               state.digest().toString(),
+              state.machineVersion(),
               files.sorted().map(file -> describe(id, file)).toList());
       current = created;
       lastReadNanos = clock.monotonicNanos();

@@ -12,6 +12,7 @@ import dev.vez.engine.admission.RequestValidator;
 import dev.vez.engine.catalogue.ConfigView;
 import dev.vez.ports.result.Rejection.InvalidArgument;
 import java.util.List;
+import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -34,6 +35,10 @@ final class ConfigParser {
   private static final String QUEUE_PREFIX = "queue.";
   private static final String IDEMPOTENCY_PREFIX = "idempotency.";
   private static final String OR_EMPTY = ", or empty to remove the entry";
+
+  /** Keys whose value is true or false. */
+  private static final List<String> FLAGS =
+      List.of(DirectoryRecord.PER_QUEUE_KEY, ConfigView.UPGRADE_HOLD);
 
   /** First words of the keys that the broker uses. */
   private static final List<String> FIRST_WORDS =
@@ -83,8 +88,9 @@ final class ConfigParser {
 
   /** Corrects the spelling of a key's first word, and of the last word of a queue setting. */
   private static String corrected(String key) {
-    if (Suggestions.nearest(key, List.of(DirectoryRecord.PER_QUEUE_KEY)).isPresent()) {
-      return DirectoryRecord.PER_QUEUE_KEY;
+    Optional<String> flag = Suggestions.nearest(key, FLAGS);
+    if (flag.isPresent()) {
+      return flag.get();
     }
     int dot = key.indexOf('.');
     if (dot < 0) {
@@ -109,7 +115,7 @@ final class ConfigParser {
     if (key.startsWith(IDEMPOTENCY_PREFIX)) {
       return ofGroup(key, value);
     }
-    if (key.equals(DirectoryRecord.PER_QUEUE_KEY)) {
+    if (FLAGS.contains(key)) {
       return text(value, BOOLEAN, "must be true or false" + OR_EMPTY);
     }
     if (key.equals("groups.max") && !value.isEmpty()) {

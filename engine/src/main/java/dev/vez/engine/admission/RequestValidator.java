@@ -246,6 +246,9 @@ public final class RequestValidator {
     if (options.equals(PublishOptions.NONE)) {
       return null;
     }
+    if (options.unsupported() != null) {
+      return new InvalidArgument("message", options.unsupported());
+    }
     InvalidArgument problem = duration("delay_ms", options.delayMillis());
     if (problem == null) {
       problem = duration("ttl_ms", options.ttlMillis());

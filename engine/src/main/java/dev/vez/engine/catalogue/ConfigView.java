@@ -33,6 +33,12 @@ public final class ConfigView implements ScriptConfig {
    */
   public static final String LATEST_BACKUP = "backup.latest";
 
+  /**
+   * While this key is {@code true}, the machine version is not raised, so a rollback stays
+   * possible.
+   */
+  public static final String UPGRADE_HOLD = "upgrade.hold";
+
   /** Key of the name by which backups identify this broker or cluster. Set by the first backup. */
   public static final String BACKUP_BROKER = "backup.broker";
 
@@ -152,5 +158,10 @@ public final class ConfigView implements ScriptConfig {
   /** Returns when the latest backup was created, in seconds since 1970; empty if there is none. */
   public OptionalLong latestBackupSeconds() {
     return get(LATEST_BACKUP).stream().mapToLong(Long::parseLong).findAny();
+  }
+
+  /** Whether the operator has set {@link #UPGRADE_HOLD}. */
+  public boolean isUpgradeHeld() {
+    return get(UPGRADE_HOLD).filter("true"::equals).isPresent();
   }
 }

@@ -36,6 +36,7 @@ public final class PublishedCatalogue {
   private final VisibleIndex shown = new VisibleIndex();
   private volatile int defaultMaxAttempts = GroupSettings.DEFAULT.maxAttempts();
 
+  private volatile int machineVersion;
   private volatile DirectoryRecord directory = DirectoryRecord.NONE;
   private volatile FenceRecord fence = FenceRecord.NONE;
 
@@ -112,6 +113,14 @@ public final class PublishedCatalogue {
     return defaultMaxAttempts;
   }
 
+  /**
+   * The group's machine version; 0 until its first entry. A leader may propose only what this
+   * version allows.
+   */
+  public int machineVersion() {
+    return machineVersion;
+  }
+
   /** The nodes of the cluster. */
   public MemberView members() {
     return members;
@@ -142,6 +151,7 @@ public final class PublishedCatalogue {
     config.replace(
         machine.queries().catalogue().config(), machine.queries().catalogue().settings());
     machine.queries().settings().ifPresent(it -> defaultMaxAttempts = it.maxAttempts());
+    machineVersion = machine.machineVersion();
     queues.replace(machine.queries().catalogue().queues());
     members.replace(machine.queries().catalogue().members());
     apiKeys.replace(
@@ -158,7 +168,10 @@ public final class PublishedCatalogue {
     FenceRecord nextFence = fence;
     for (Mutation mutation : mutations) {
       switch (mutation) {
-        case Mutation.Put(GroupRecord it, _) -> defaultMaxAttempts = it.settings().maxAttempts();
+        case Mutation.Put(GroupRecord it, _) -> {
+          defaultMaxAttempts = it.settings().maxAttempts();
+          machineVersion = it.machineVersion();
+        }
         case Mutation.Put(DirectoryRecord it, _) -> nextDirectory = it;
         case Mutation.Put(FenceRecord it, _) -> nextFence = it;
         default -> {}

@@ -97,6 +97,7 @@ public final class GroupReplica<M extends StateMachine> {
   private final NavigableMap<Long, Digest> digestSamples = new TreeMap<>();
   private @Nullable M machine;
   private @Nullable Leader leader;
+  private int recordedMachineVersion;
   private boolean draining;
   private boolean ended;
 
@@ -220,7 +221,9 @@ public final class GroupReplica<M extends StateMachine> {
         () -> {
           M current = machine;
           if (current != null && leader != null && current.machineVersion() < version) {
-            LOG.info("Raising the machine version to {}", version);
+            LOG.info(
+                "Raising the machine version to {}; releases without it can no longer be installed",
+                version);
             propose(() -> new RaiseMachineVersion(version));
           }
         });
@@ -373,6 +376,7 @@ public final class GroupReplica<M extends StateMachine> {
     store = restored;
     M recovered = definition.recovery().apply(restored);
     machine = recovered;
+    recordMachineVersion(recovered);
     nodeClock.recovered(recovered.logTimeMicros());
     appliedIndex = restored.applied().index();
     digestSamples.clear();
@@ -494,12 +498,20 @@ public final class GroupReplica<M extends StateMachine> {
       nodeClock.followed(current.logTimeMicros());
     }
     nodeClock.saveIfStepped();
+    recordMachineVersion(current);
     currentStore.write(new StoreWrite(new AppliedPosition(index, term), applied.mutations()));
     if (index / DIGEST_BLOCK_ENTRIES != appliedIndex / DIGEST_BLOCK_ENTRIES) {
       sampleDigest(index, current.digest());
     }
     appliedIndex = index;
     afterApply(currentGroupCommit, entry, applied, startNanos);
+  }
+
+  private void recordMachineVersion(M current) {
+    if (current.machineVersion() > recordedMachineVersion) {
+      recordedMachineVersion = current.machineVersion();
+      ports.onMachineVersion().accept(recordedMachineVersion);
+    }
   }
 
   private void sampleDigest(long index, Digest digest) {

@@ -48,6 +48,22 @@ class MachineVersionUpgradeTest {
     assertThat(versions(cluster, 2)).containsOnly(NEW);
   }
 
+  @Test
+  void shouldKeepTheOldVersionWhileTheUpgradeIsHeld() {
+    TestCluster cluster = TestCluster.of(3, Map.of(1L, OLD, 2L, NEW, 3L, NEW));
+    cluster.accepted(cluster.config(1).setConfig("upgrade.hold", "true"));
+    cluster.lead(2);
+    cluster.scheduler.advanceMillis(100);
+    cluster.accepted(cluster.clusterAdmin(2).removeNode(1));
+    cluster.scheduler.advanceMillis(60_000);
+    assertThat(versions(cluster, 2)).containsOnly(OLD);
+
+    cluster.accepted(cluster.config(2).setConfig("upgrade.hold", "false"));
+    cluster.scheduler.advanceMillis(5_000);
+
+    assertThat(versions(cluster, 2)).containsOnly(NEW);
+  }
+
   /** It may be an old node that is only down. */
   @Test
   void shouldNotRaiseTheVersionWhileANodeDoesNotAnswer() {

@@ -274,6 +274,7 @@ class GroupReplicaFailureTest {
             new GroupPorts(
                 process,
                 new InMemoryClockOffsetStore(),
+                _ -> {},
                 process,
                 process,
                 new InMemoryStateStores(),

@@ -60,6 +60,7 @@ final class TestGroup implements GroupListener<ScriptedMachine> {
             new GroupPorts(
                 new BusyClock(),
                 clockOffset,
+                _ -> {},
                 process,
                 process,
                 new OpenedStores(),

@@ -65,7 +65,7 @@ class FeatureInteractionsTest {
   private static final long BATCH_TIMEOUT = 20_000;
   private static final PublishOptions NONE = PublishOptions.NONE;
   private static final PublishOptions HANDLE =
-      new PublishOptions(-1, -1, "", 0, 0, null, null, 0, FAIL, /* isIdKey= */ true);
+      new PublishOptions(-1, -1, "", 0, 0, null, null, 0, FAIL, /* isIdKey= */ true, null);
   private static final MessageContent CONTENT = MessageContent.of(Map.of(), TestNode.bytes("job"));
   private static final Result<Settled> APPLIED = Result.accepted(Settled.APPLIED);
 
@@ -413,7 +413,7 @@ class FeatureInteractionsTest {
     MessageId old = publish(JOBS, key(FAIL)).id();
     kill(take(JOBS));
     publish(JOBS, NONE); // Expired messages are only removed from the front.
-    publish(JOBS, new PublishOptions(-1, 1_000, "k", 0, HOUR, null, null, 0, FAIL, false));
+    publish(JOBS, new PublishOptions(-1, 1_000, "k", 0, HOUR, null, null, 0, FAIL, false, null));
     if (isCancelled) {
       take(JOBS);
       Delivery running = take(JOBS);

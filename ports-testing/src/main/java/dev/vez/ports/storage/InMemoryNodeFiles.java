@@ -4,11 +4,13 @@ import dev.vez.ports.runtime.ClockOffsetStore;
 import dev.vez.ports.runtime.InMemoryClockOffsetStore;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
 
 /** Files that survive the simulated processes of one machine. */
 public final class InMemoryNodeFiles implements NodeFiles {
 
   private final Map<Integer, ClockOffsetStore> clockOffsets = new ConcurrentHashMap<>();
+  private final AtomicInteger machineVersion = new AtomicInteger();
   private volatile ReplicaList replicas = ReplicaList.EMPTY;
 
   @Override
@@ -29,5 +31,15 @@ public final class InMemoryNodeFiles implements NodeFiles {
   @Override
   public void saveReplicas(ReplicaList list) {
     replicas = list;
+  }
+
+  @Override
+  public void recordMachineVersion(int version) {
+    machineVersion.accumulateAndGet(version, Math::max);
+  }
+
+  /** The highest recorded machine version, or 0. */
+  public int machineVersion() {
+    return machineVersion.get();
   }
 }

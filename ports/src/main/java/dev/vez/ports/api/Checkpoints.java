@@ -15,9 +15,15 @@ public interface Checkpoints {
    * @param logIndex log index of the last entry in it
    * @param createdAtMillis when it was created, in milliseconds since the epoch
    * @param digest checksum of the state
+   * @param machineVersion the machine version of the state
    */
   record Checkpoint(
-      String id, long logIndex, long createdAtMillis, String digest, List<File> files) {}
+      String id,
+      long logIndex,
+      long createdAtMillis,
+      String digest,
+      int machineVersion,
+      List<File> files) {}
 
   /**
    * A file of a checkpoint.

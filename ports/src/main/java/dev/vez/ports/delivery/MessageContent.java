@@ -17,12 +17,15 @@ import java.util.function.Predicate;
  * request to the delivery, so a new field needs no code in the broker.
  *
  * <p>The fields are those of {@code vez.v1.NewMessage} in protobuf: headers (2), payload (3),
- * tenant (11), limits (12), lane (13), type (16), and all from 19 on. Only the broker sets the
- * inherited tenant (18). The broker sets the other fields of a delivery.
+ * tenant (11), limits (12), lane (13), type (16), and all from {@link #FIRST_IGNORABLE_FIELD} on.
+ * Only the broker sets the inherited tenant (18). The broker sets the other fields of a delivery.
  *
  * @param encoded the fields, in any order
  */
 public record MessageContent(Bytes encoded) {
+
+  /** The lowest number of a field in a request that the broker need not know. */
+  public static final int FIRST_IGNORABLE_FIELD = 1_000;
 
   private static final int HEADERS = 2;
   private static final int PAYLOAD = 3;
@@ -31,7 +34,6 @@ public record MessageContent(Bytes encoded) {
   private static final int LANE = 13;
   private static final int TYPE = 16;
   private static final int INHERITED_TENANT = 18;
-  private static final int FIRST_OF_CLIENTS = 19;
 
   /** Encodes headers and a payload. */
   public static MessageContent of(Map<String, String> headers, Bytes payload) {
@@ -76,7 +78,7 @@ public record MessageContent(Bytes encoded) {
 
   /** Whether the current field is content in both protocols. */
   private static boolean isShared(FieldScanner fields) {
-    return fields.number >= FIRST_OF_CLIENTS
+    return fields.number >= FIRST_IGNORABLE_FIELD
         || (fields.isContent(HEADERS) && !isBrokerHeader(fields.content()))
         || fields.isContent(PAYLOAD);
   }

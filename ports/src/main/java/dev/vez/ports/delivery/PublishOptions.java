@@ -20,6 +20,7 @@ import org.jspecify.annotations.Nullable;
  * @param onConflict what happens if the unique key is held; null for a value that this version does
  *     not know
  * @param isIdKey whether the message's ID is its unique key, unless it has another key
+ * @param unsupported the error for an option that only a newer broker knows, or null
  */
 public record PublishOptions(
     long delayMillis,
@@ -31,7 +32,8 @@ public record PublishOptions(
     @Nullable BatchKey batch,
     long batchTimeoutMillis,
     @Nullable OnConflict onConflict,
-    boolean isIdKey) {
+    boolean isIdKey,
+    @Nullable String unsupported) {
 
   /** Leaves a duration to the script or the queue. */
   public static final long UNSET = -1;
@@ -54,7 +56,8 @@ public record PublishOptions(
         null,
         0,
         uniqueKey.isEmpty() ? OnConflict.FAIL : OnConflict.REPLACE,
-        /* isIdKey= */ false);
+        /* isIdKey= */ false,
+        /* unsupported= */ null);
   }
 
   public PublishOptions withBatch(@Nullable BatchKey joined, long timeout) {
@@ -68,7 +71,8 @@ public record PublishOptions(
         joined,
         timeout,
         onConflict,
-        isIdKey);
+        isIdKey,
+        unsupported);
   }
 
   /** Returns a copy that takes the unset options from {@code other}. */
@@ -85,7 +89,8 @@ public record PublishOptions(
             batch,
             batchTimeoutMillis,
             uniqueKey.isEmpty() ? other.onConflict : onConflict,
-            isIdKey);
+            isIdKey,
+            unsupported);
   }
 
   public PublishOptions with(long keep, @Nullable Recurrence rule) {
@@ -99,7 +104,8 @@ public record PublishOptions(
         batch,
         batchTimeoutMillis,
         onConflict,
-        isIdKey);
+        isIdKey,
+        unsupported);
   }
 
   public PublishOptions withKey(String key, OnConflict rule) {
@@ -113,6 +119,7 @@ public record PublishOptions(
         batch,
         batchTimeoutMillis,
         rule,
-        isIdKey);
+        isIdKey,
+        unsupported);
   }
 }

@@ -1,25 +1,29 @@
 package dev.vez.ports.peers;
 
 /**
- * The version of a Vez program, which determines its compatibility with other nodes. All parts are
- * printable ASCII.
+ * The version of a Vez program, which determines the data and the nodes that it can work with.
  *
- * @param release version and commit, for display; never compared
- * @param dataFormat identifies the encoding of log entries, snapshots and backups
- * @param protocol identifies the calls and fields of {@code vez.v1}
+ * @param release version and commit in printable ASCII, for display; never compared
+ * @param oldestMachineVersion the oldest machine version that the program supports
+ * @param newestMachineVersion the newest machine version that the program supports
  */
-public record ProgramVersion(String release, String dataFormat, String protocol) {
+public record ProgramVersion(String release, int oldestMachineVersion, int newestMachineVersion) {
 
-  /**
-   * Whether two nodes can be in one cluster. They share log entries and snapshots, and relay the
-   * requests of clients unchanged.
-   */
-  public boolean canClusterWith(ProgramVersion other) {
-    return dataFormat.equals(other.dataFormat) && protocol.equals(other.protocol);
+  /** Whether the program can read and write data of a machine version. */
+  public boolean supports(int machineVersion) {
+    return oldestMachineVersion <= machineVersion && machineVersion <= newestMachineVersion;
+  }
+
+  /** Whether two programs have a machine version in common. */
+  public boolean isCompatibleWith(ProgramVersion other) {
+    return supports(other.oldestMachineVersion) || other.supports(oldestMachineVersion);
   }
 
   /** Describes the version for an error message. */
   public String describe() {
-    return "%s [data format %s, protocol %s]".formatted(release, dataFormat, protocol);
+    return oldestMachineVersion == newestMachineVersion
+        ? "%s [machine version %d]".formatted(release, newestMachineVersion)
+        : "%s [machine versions %d to %d]"
+            .formatted(release, oldestMachineVersion, newestMachineVersion);
   }
 }

@@ -27,4 +27,12 @@ public interface NodeFiles {
    * @throws StoreException if it cannot be written
    */
   void saveReplicas(ReplicaList list);
+
+  /**
+   * Durably notes that a store has, or is about to get, data of a machine version, so that releases
+   * without that version refuse to start. Never lowers the noted version.
+   *
+   * @throws StoreException if it cannot be written
+   */
+  void recordMachineVersion(int version);
 }

@@ -14,8 +14,8 @@ class MessageContentTest {
   private static final String HEADER = "12060a0162120163";
   private static final String PAYLOAD = "1a0164";
   private static final String METADATA = "22021001";
-  private static final String CONTENT_TYPE = "9a010474657874";
-  private static final String PRIORITY = "a00107";
+  private static final String CONTENT_TYPE = "c23e0474657874";
+  private static final String PRIORITY = "c83e07";
 
   @Test
   void shouldRemoveTheBrokersHeadersFromRequestsOfBothProtocols() {

@@ -410,7 +410,17 @@ final class BatchClient {
     long keepMillis = isIdKey || !key.isEmpty() ? keepMillis() : 0;
     PublishOptions options =
         new PublishOptions(
-            delayMillis, ttlMillis, "", 0, keepMillis, null, null, 0, OnConflict.FAIL, isIdKey);
+            delayMillis,
+            ttlMillis,
+            "",
+            0,
+            keepMillis,
+            null,
+            null,
+            0,
+            OnConflict.FAIL,
+            isIdKey,
+            null);
     return new Draft(queue, key.isEmpty() ? options : publishes.withKey(options, key));
   }
 

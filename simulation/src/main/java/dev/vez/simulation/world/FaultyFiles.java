@@ -27,4 +27,9 @@ record FaultyFiles(SimulatedNode node, NodeFiles files) implements NodeFiles {
     node.mayLosePower();
     files.saveReplicas(list);
   }
+
+  @Override
+  public void recordMachineVersion(int version) {
+    files.recordMachineVersion(version);
+  }
 }

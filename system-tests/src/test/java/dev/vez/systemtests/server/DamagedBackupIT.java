@@ -98,8 +98,11 @@ final class DamagedBackupIT {
                 Files.write(
                     manifest, Files.readAllBytes(manifest.resolveSibling(older + ".manifest"))),
             "belongs to backup " + older),
-        new Damage("later format", forge("vez backup 2", "vez backup 3"), "another version"),
-        new Damage("other data format", forge("format .*", "format x"), "with data format x, but"),
+        new Damage("later format", forge("vez backup 3", "vez backup 4"), "another version"),
+        new Damage(
+            "later machine version",
+            forge("machine-version .*", "machine-version 99"),
+            "with machine version 99, but"),
         new Damage("relative path", forge("-OPTIONS-\\d+", "-../../../victim"), invalid),
         new Damage("absolute path", forge("-OPTIONS-\\d+", "-/victim"), invalid),
         new Damage("path out of the target", forge(" (\\d+-CURRENT)", " ../backups/$1"), invalid),

@@ -36,8 +36,8 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(120)
 final class MessageFieldIT {
 
-  /** Fields from 19 on are for clients. */
-  private static final UnknownFieldSet CONTENT_TYPE = text(19, "application/json");
+  /** Fields from 1000 on are for clients. */
+  private static final UnknownFieldSet CONTENT_TYPE = text(1_000, "application/json");
 
   /** The numbers before are for the broker. */
   private static final UnknownFieldSet OF_BROKER = text(4, "not the metadata");

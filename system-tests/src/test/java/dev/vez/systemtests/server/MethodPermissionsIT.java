@@ -521,7 +521,7 @@ final class MethodPermissionsIT {
         row(
             VezAdminGrpc.getCreateCheckpointMethod(),
             Needs.SUPERADMIN_KEY,
-            CreateCheckpointRequest.newBuilder().setRecordsVersion(true).build()),
+            CreateCheckpointRequest.getDefaultInstance()),
         row(
             VezAdminGrpc.getReadCheckpointMethod(),
             Needs.SUPERADMIN_KEY,

@@ -48,7 +48,7 @@ public final class ConsumeStream extends DeliveryStream<ConsumeRequest, ConsumeR
   @Override
   public void onMessage(ParsedRequest<ConsumeRequest> message) {
     switch (message) {
-      case Understood<ConsumeRequest>(var request, _, _) -> consume(request.getQueue());
+      case Understood<ConsumeRequest>(var request, _, _, _) -> consume(request.getQueue());
       case NotUnderstood<ConsumeRequest>(var failure) -> endHere(failure);
     }
   }

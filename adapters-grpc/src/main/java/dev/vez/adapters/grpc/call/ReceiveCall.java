@@ -55,7 +55,7 @@ public final class ReceiveCall extends DeliveryStream<ReceiveRequest, ReceiveRes
   public void onMessage(ParsedRequest<ReceiveRequest> message) {
     hasRequest = true;
     switch (message) {
-      case Understood<ReceiveRequest>(var request, _, _) -> {
+      case Understood<ReceiveRequest>(var request, _, _, _) -> {
         if (!isEnding()) {
           receive(request);
         }

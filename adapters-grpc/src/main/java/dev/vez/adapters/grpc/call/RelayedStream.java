@@ -88,7 +88,7 @@ final class RelayedStream<Q> extends ServerCall.Listener<ParsedRequest<Q>> imple
   @Override
   public void onMessage(ParsedRequest<Q> message) {
     switch (message) {
-      case ParsedRequest.Understood<Q>(_, Bytes encoded, _) -> {
+      case ParsedRequest.Understood<Q>(_, Bytes encoded, _, _) -> {
         if (!memory.takeUnsent(encoded.size())) {
           end(RejectionStatus.of(memory.transportExceeded(!isAnswerMissing())));
           return;

@@ -28,8 +28,10 @@ public sealed interface ParsedRequest<Q> {
    *
    * @param encoded the request as it arrived. The byte strings of {@code request} share its array
    * @param size approximate memory that the request needs until it is answered, in bytes
+   * @param hasUnknownOption whether a published message has a field that only newer brokers know
    */
-  record Understood<Q>(Q request, Bytes encoded, long size) implements ParsedRequest<Q> {}
+  record Understood<Q>(Q request, Bytes encoded, long size, boolean hasUnknownOption)
+      implements ParsedRequest<Q> {}
 
   /** A request that could not be parsed, or that is too large after decompression. */
   record NotUnderstood<Q>(CallFailure failure) implements ParsedRequest<Q> {}
@@ -64,15 +66,17 @@ public sealed interface ParsedRequest<Q> {
     public ParsedRequest<Q> parse(InputStream stream) {
       try {
         byte[] bytes = bytesOf(stream);
-        int elements = RequestElements.count(bytes, type.getDescriptorForType());
+        Bytes encoded = Bytes.wrap(bytes);
+        RequestElements elements = RequestElements.of(encoded, type.getDescriptorForType());
         CodedInputStream input = UnsafeByteOperations.unsafeWrap(bytes).newCodedInput();
         input.enableAliasing(true);
         Q request = parser.parseFrom(input);
         input.checkLastTagWas(0);
         return new Understood<>(
             request,
-            Bytes.wrap(bytes),
-            REQUEST_BYTES + bytes.length + (long) elements * 2 * MessageSize.OBJECT_BYTES);
+            encoded,
+            REQUEST_BYTES + bytes.length + (long) elements.total() * 2 * MessageSize.OBJECT_BYTES,
+            elements.hasUnknownOption());
       } catch (StatusRuntimeException e) {
         return new NotUnderstood<>(
             switch (e.getStatus().getCode()) {

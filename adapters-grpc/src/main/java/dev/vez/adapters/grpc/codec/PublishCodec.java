@@ -48,9 +48,11 @@ public final class PublishCodec {
     Iterator<Bytes> encoded =
         fields(arrived.encoded(), PublishRequest.MESSAGES_FIELD_NUMBER).iterator();
     for (NewMessage message : request.getMessagesList()) {
+      Bytes bytes = encoded.next();
+      String unknown = arrived.hasUnknownOption() ? RequestElements.unknownOptionIn(bytes) : null;
       messages.add(
           new PublishInput.Message(
-              content(message, encoded.next()), message.getIdempotencyKey(), options(message)));
+              content(message, bytes), message.getIdempotencyKey(), options(message, unknown)));
     }
     PublishInput input = new PublishInput(request.getQueue(), messages, origin, stream);
     var retry = request.getRetry();
@@ -65,35 +67,43 @@ public final class PublishCodec {
    * Converts a declaration. Equal schedules get equal bytes, in whichever order a client has
    * encoded their headers.
    */
-  public static PublishInput declaration(DeclareSchedulesRequest request, long origin) {
+  public static PublishInput declaration(Understood<DeclareSchedulesRequest> arrived, long origin) {
+    DeclareSchedulesRequest request = arrived.request();
+    Iterator<Bytes> encoded =
+        fields(arrived.encoded(), DeclareSchedulesRequest.SCHEDULES_FIELD_NUMBER).iterator();
     List<PublishInput.Message> messages = new ArrayList<>();
     for (NewMessage message : request.getSchedulesList()) {
       messages.add(
           new PublishInput.Message(
-              canonicalContent(message), message.getIdempotencyKey(), options(message)));
+              canonicalContent(encoded.next()),
+              message.getIdempotencyKey(),
+              options(message, /* unsupported= */ null)));
     }
     return new PublishInput(request.getQueue(), messages, origin, /* stream= */ null);
   }
 
   /** Returns the content of a message. Only a schedule is encoded again. */
   static MessageContent content(NewMessage message, Bytes encoded) {
-    return message.hasRepeat() ? canonicalContent(message) : MessageContent.ofRequest(encoded);
+    return message.hasRepeat() ? canonicalContent(encoded) : MessageContent.ofRequest(encoded);
   }
 
   /** Sorts fields, headers and limits, because a schedule with other bytes counts as changed. */
-  private static MessageContent canonicalContent(NewMessage message) {
-    byte[] encoded = new byte[message.getSerializedSize()];
-    CodedOutputStream out = CodedOutputStream.newInstance(encoded);
-    out.useDeterministicSerialization();
+  private static MessageContent canonicalContent(Bytes sent) {
     try {
+      // Parsed again, because the request was parsed without the fields that only clients know.
+      NewMessage message = NewMessage.parser().parseFrom(sent.array(), sent.offset(), sent.size());
+      byte[] encoded = new byte[message.getSerializedSize()];
+      CodedOutputStream out = CodedOutputStream.newInstance(encoded);
+      out.useDeterministicSerialization();
       message.writeTo(out);
+      return MessageContent.ofRequest(Bytes.wrap(encoded));
     } catch (IOException impossible) {
-      throw new UncheckedIOException(impossible); // The array has the exact size.
+      throw new UncheckedIOException(
+          impossible); // The message is valid, and the array has its size.
     }
-    return MessageContent.ofRequest(Bytes.wrap(encoded));
   }
 
-  static PublishOptions options(NewMessage message) {
+  static PublishOptions options(NewMessage message, @Nullable String unsupported) {
     PublishOptions options =
         new PublishOptions(
             message.hasDelayMs() ? WireTypes.count(message.getDelayMs()) : PublishOptions.UNSET,
@@ -110,7 +120,8 @@ public final class PublishCodec {
               case ON_CONFLICT_REPLACE -> OnConflict.REPLACE;
               case UNRECOGNIZED -> null;
             },
-            message.getIdAsKey());
+            message.getIdAsKey(),
+            unsupported);
     return options.equals(PublishOptions.NONE) ? PublishOptions.NONE : options;
   }
 

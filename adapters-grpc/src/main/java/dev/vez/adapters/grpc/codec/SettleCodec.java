@@ -97,12 +97,13 @@ public final class SettleCodec {
                   "must not be set, because an ack publishes its messages only once"));
         }
         for (NewMessage next : each.getMessagesList()) {
+          Bytes bytes = published.next();
           publish.add(
               new Settlement.AckAndPublish.Next(
                   each.getQueue(),
-                  PublishCodec.content(next, published.next()),
+                  PublishCodec.content(next, bytes),
                   next.getIdempotencyKey(),
-                  PublishCodec.options(next)));
+                  PublishCodec.options(next, RequestElements.unknownOptionIn(bytes))));
         }
       }
       settlements.add(

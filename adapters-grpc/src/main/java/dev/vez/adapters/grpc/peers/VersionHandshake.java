@@ -8,6 +8,9 @@ import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
 import io.grpc.Status;
+import java.util.Objects;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -23,8 +26,8 @@ public final class VersionHandshake implements ServerInterceptor {
   private static final Logger LOG = LoggerFactory.getLogger(VersionHandshake.class);
 
   private static final Metadata.Key<String> RELEASE = key("vez-release");
-  private static final Metadata.Key<String> DATA_FORMAT = key("vez-data-format");
-  private static final Metadata.Key<String> PROTOCOL = key("vez-protocol");
+  private static final Metadata.Key<String> MACHINE_VERSIONS = key("vez-machine-versions");
+  private static final Pattern RANGE = Pattern.compile("(\\d{1,9})-(\\d{1,9})");
 
   private final ProgramVersion own;
   private final LogThrottle rejections = new LogThrottle();
@@ -42,8 +45,7 @@ public final class VersionHandshake implements ServerInterceptor {
   public Metadata headers() {
     Metadata headers = new Metadata();
     headers.put(RELEASE, own.release());
-    headers.put(DATA_FORMAT, own.dataFormat());
-    headers.put(PROTOCOL, own.protocol());
+    headers.put(MACHINE_VERSIONS, own.oldestMachineVersion() + "-" + own.newestMachineVersion());
     return headers;
   }
 
@@ -54,11 +56,11 @@ public final class VersionHandshake implements ServerInterceptor {
 
   private static @Nullable ProgramVersion versionIn(Metadata headers) {
     String release = headers.get(RELEASE);
-    String dataFormat = headers.get(DATA_FORMAT);
-    String protocol = headers.get(PROTOCOL);
-    return release == null || dataFormat == null || protocol == null
+    Matcher range = RANGE.matcher(Objects.requireNonNullElse(headers.get(MACHINE_VERSIONS), ""));
+    return release == null || !range.matches()
         ? null
-        : new ProgramVersion(release, dataFormat, protocol);
+        : new ProgramVersion(
+            release, Integer.parseInt(range.group(1)), Integer.parseInt(range.group(2)));
   }
 
   /**
@@ -70,11 +72,11 @@ public final class VersionHandshake implements ServerInterceptor {
    */
   @Nullable String check(Metadata headers, String other, String self) {
     ProgramVersion version = versionIn(headers);
-    if (version != null && own.canClusterWith(version)) {
+    if (version != null && own.isCompatibleWith(version)) {
       return null;
     }
     String error =
-        "incompatible versions: %s runs %s, but %s runs %s. Install the same version on all nodes (see docs/operations/upgrade.md)"
+        "incompatible versions: %s runs %s, but %s runs %s. Install releases that have a machine version in common (see docs/operations/upgrade.md)"
             .formatted(
                 other,
                 version == null ? "an older version of Vez (release unknown)" : version.describe(),

@@ -186,7 +186,7 @@ final class Auditor implements ServerInterceptor {
       return new ForwardingServerCallListener.SimpleForwardingServerCallListener<>(ofService) {
         @Override
         public void onMessage(Q message) {
-          if (message instanceof ParsedRequest.Understood<?>(Message understood, _, _)) {
+          if (message instanceof ParsedRequest.Understood<?>(Message understood, _, _, _)) {
             request = AuditedRequest.of(understood);
             if (understood instanceof SetConfigRequest change) {
               setting = changeOf(change.getKey(), change.getValue());

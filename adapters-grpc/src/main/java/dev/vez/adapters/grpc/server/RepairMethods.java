@@ -86,7 +86,7 @@ final class RepairMethods {
             byQueue(ChangeScheduleRequest::getQueue),
             RepairMethods::changeSchedule,
             _ -> ChangeScheduleResponse.getDefaultInstance())
-        .unary(
+        .unaryEncoded(
             VezAdminGrpc.getDeclareSchedulesMethod(),
             byQueue(DeclareSchedulesRequest::getQueue),
             (request, by) ->

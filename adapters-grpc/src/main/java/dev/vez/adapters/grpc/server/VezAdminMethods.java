@@ -77,8 +77,8 @@ final class VezAdminMethods {
     this.version =
         Version.newBuilder()
             .setRelease(version.release())
-            .setDataFormat(version.dataFormat())
-            .setProtocol(version.protocol())
+            .setOldestMachineVersion(version.oldestMachineVersion())
+            .setNewestMachineVersion(version.newestMachineVersion())
             .build();
     this.useCases = useCases;
   }
@@ -235,10 +235,7 @@ final class VezAdminMethods {
         .unaryLong(
             VezAdminGrpc.getCreateCheckpointMethod(),
             byGroup(CreateCheckpointRequest::getGroup),
-            (request, by) ->
-                request.getRecordsVersion()
-                    ? by.useCases().checkpoints(by.caller()).create()
-                    : CompletableFuture.completedFuture(olderCommandLine()),
+            (_, by) -> by.useCases().checkpoints(by.caller()).create(),
             this::checkpoint)
         .unaryHere(
             VezAdminGrpc.getGetVersionMethod(),
@@ -337,19 +334,12 @@ final class VezAdminMethods {
         request.getLane());
   }
 
-  private Result<Checkpoints.Checkpoint> olderCommandLine() {
-    return Result.rejected(
-        new Rejection.InvalidArgument(
-            "records_version",
-            "this CLI is older than the broker (%s), and would create a backup that cannot be restored; use the CLI of the broker's version"
-                .formatted(version.getRelease())));
-  }
-
   private Checkpoint checkpoint(Checkpoints.Checkpoint created) {
     Checkpoint.Builder answer =
         Checkpoint.newBuilder()
             .setId(created.id())
             .setVersion(version)
+            .setMachineVersion(created.machineVersion())
             .setLogIndex(created.logIndex())
             .setCreatedAtMs(created.createdAtMillis())
             .setDigest(created.digest());

@@ -65,7 +65,10 @@ class ConsumeStreamProperties {
       messaging.onSubscribe = any -> result;
       stream.onMessage(
           new ParsedRequest.Understood<>(
-              ConsumeRequest.newBuilder().setQueue("orders").build(), Bytes.EMPTY, 0));
+              ConsumeRequest.newBuilder().setQueue("orders").build(),
+              Bytes.EMPTY,
+              0,
+              /* hasUnknownOption= */ false));
       stream.onHalfClose();
       subscription = messaging.subscriptions.remove();
     }

@@ -47,7 +47,10 @@ class ConsumeStreamTest {
     messaging.onSubscribe = any -> attached;
     stream.onMessage(
         new ParsedRequest.Understood<>(
-            ConsumeRequest.newBuilder().setQueue("orders").build(), Bytes.EMPTY, 0));
+            ConsumeRequest.newBuilder().setQueue("orders").build(),
+            Bytes.EMPTY,
+            0,
+            /* hasUnknownOption= */ false));
     stream.onHalfClose();
     subscription = messaging.subscriptions.remove();
   }

@@ -87,6 +87,36 @@ class ParsedRequestTest {
     assertThat(parsed(request)).isEqualTo(PublishRequest.newBuilder().setQueue("orders").build());
   }
 
+  @Test
+  void shouldRejectAnUnknownFieldOfARequest() {
+    byte[] request = PublishRequest.newBuilder().setUnknownFields(field(999)).build().toByteArray();
+
+    assertThat(statusOf(publish, request).getDescription())
+        .contains("unknown field 999 in vez.v1.PublishRequest", "upgrade the broker");
+  }
+
+  @Test
+  void shouldMarkOnlyTheMessagesWithUnknownOptions() {
+    PublishRequest.Builder request = PublishRequest.newBuilder();
+    request.addMessagesBuilder().setUnknownFields(field(999));
+    request.addMessagesBuilder().setUnknownFields(field(1_000));
+    request.addMessagesBuilder().getRepeatBuilder().setUnknownFields(field(99));
+
+    var parsed =
+        (ParsedRequest.Understood<PublishRequest>)
+            publish.parse(new ByteArrayInputStream(request.build().toByteArray()));
+
+    assertThat(PublishCodec.input(parsed, 1, null).messages())
+        .satisfiesExactly(
+            first -> assertThat(first.options().unsupported()).contains("999 in vez.v1.NewMessage"),
+            second -> assertThat(second.options().unsupported()).isNull(),
+            third -> assertThat(third.options().unsupported()).contains("99 in vez.v1.Repeat"));
+  }
+
+  private static UnknownFieldSet field(int number) {
+    return UnknownFieldSet.newBuilder().mergeVarintField(number, 1).build();
+  }
+
   /** A group can contain any number of unknown fields. */
   @Test
   void shouldRejectGroups() {

@@ -32,6 +32,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Joins, votes, log entries and snapshots all travel in these lanes, with both libraries. */
@@ -56,8 +57,8 @@ class VersionHandshakeTest {
 
   @ParameterizedTest
   @EnumSource
-  void shouldRejectANodeWithAnotherDataFormat(Lane lane) {
-    assertThat(ask(new ProgramVersion("vez 2.0.0", "f2", "p1"), node.port(), lane))
+  void shouldRejectANodeWithoutACommonMachineVersion(Lane lane) {
+    assertThat(ask(new ProgramVersion("vez 2.0.0", 3, 3), node.port(), lane))
         .isInstanceOfSatisfying(
             PeerResponse.Incompatible.class,
             it ->
@@ -65,15 +66,16 @@ class VersionHandshakeTest {
                     .contains(
                         "the node at 127.0.0.1:"
                             + node.port()
-                            + " runs vez 1.0.0 [data format f1, protocol p1]",
-                        "this node runs vez 2.0.0 [data format f2, protocol p1]",
-                        "Install the same version"));
+                            + " runs vez 1.0.0 [machine versions 1 to 2]",
+                        "this node runs vez 2.0.0 [machine version 3]",
+                        "a machine version in common"));
     assertThat(received).hasValue(0);
   }
 
-  @Test
-  void shouldAcceptAnotherReleaseWithTheSameFormatAndProtocol() {
-    assertThat(ask(new ProgramVersion("vez 1.0.1", "f1", "p1"), node.port(), Lane.ENTRIES))
+  @ParameterizedTest
+  @CsvSource({"1, 1", "1, 2", "1, 3", "2, 3"})
+  void shouldAcceptAReleaseWithACommonMachineVersion(int oldest, int newest) {
+    assertThat(ask(new ProgramVersion("vez 1.0.1", oldest, newest), node.port(), Lane.ENTRIES))
         .isInstanceOf(PeerResponse.Answered.class);
   }
 

@@ -47,7 +47,10 @@ class AuditorTest {
             (_, _) -> new ServerCall.Listener<>() {});
     call.onMessage(
         new ParsedRequest.Understood<>(
-            DeleteQueueRequest.newBuilder().setQueue("orders").build(), Bytes.EMPTY, 0));
+            DeleteQueueRequest.newBuilder().setQueue("orders").build(),
+            Bytes.EMPTY,
+            0,
+            /* hasUnknownOption= */ false));
     call.onHalfClose();
     call.onCancel();
 
@@ -146,7 +149,10 @@ class AuditorTest {
                 });
     client.onMessage(
         new ParsedRequest.Understood<>(
-            DeleteQueueRequest.newBuilder().setQueue(queue).build(), Bytes.EMPTY, 0));
+            DeleteQueueRequest.newBuilder().setQueue(queue).build(),
+            Bytes.EMPTY,
+            0,
+            /* hasUnknownOption= */ false));
     client.onHalfClose();
   }
 

@@ -243,11 +243,13 @@ public final class MembershipReconciler {
   }
 
   /**
-   * Raises the machine version of the group if all nodes support a newer one. Until then, a cluster
-   * that is upgraded node by node keeps the old rules.
+   * Raises the machine version of the group if all nodes support a newer one, and the operator does
+   * not hold the upgrade. Until then, a cluster that is upgraded node by node keeps the old rules.
    */
   private void upgrade(Set<Long> nodes, Map<Long, NodeState> states) {
-    queueGroup.replica().raiseMachineVersion(newestVersionOfAll(nodes, states));
+    if (!queueGroup.catalogue().config().isUpgradeHeld()) {
+      queueGroup.replica().raiseMachineVersion(newestVersionOfAll(nodes, states));
+    }
   }
 
   /** A node that does not answer may support no more than the current version. */
