@@ -108,7 +108,9 @@ final class SimulationIT {
             // A node is removed while it is down, and a new group needs its vote.
             RunPlan.of(131),
             // A leader must leave its group while the other nodes are behind the fence.
-            RunPlan.of(1_595));
+            RunPlan.of(1_595),
+            // A damaged node asks to leave while a group that needs its vote is being created.
+            RunPlan.of(800_002_717).endingFaultsAfter(1_465));
 
     assertThat(plans).allSatisfy(plan -> assertThat(Simulation.run(plan).violation()).isEmpty());
   }

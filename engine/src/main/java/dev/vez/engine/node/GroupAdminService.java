@@ -188,7 +188,7 @@ record GroupAdminService(NamedGroups groups, GroupStatusReader statuses, int gro
   }
 
   private CompletionStage<Result<Done>> commit(GroupCommand command) {
-    return groups.commands().commitHere(GroupId.DEFAULT.number(), command);
+    return groups.changes().commit(command);
   }
 
   private static CompletionStage<Result<Done>> ifValid(

@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
 
 /**
  * Connects the named groups to the membership of the cluster, and answers other nodes' requests
@@ -67,6 +68,14 @@ record GroupPeers(NamedGroups groups, GroupAdminService admin) implements NamedG
   @Override
   public CompletionStage<Result<Done>> requireRemovable(long nodeId) {
     return admin.statuses().requireRemovable(nodeId);
+  }
+
+  @Override
+  public CompletionStage<Result<Done>> removeChecked(
+      long nodeId,
+      Supplier<CompletionStage<Result<Done>>> check,
+      Supplier<CompletionStage<Result<Done>>> removal) {
+    return groups.changes().removeChecked(nodeId, check, removal);
   }
 
   private CompletionStage<Result<Done>> spareHere(int group, long nodeId) {

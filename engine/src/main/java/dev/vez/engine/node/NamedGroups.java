@@ -60,6 +60,7 @@ final class NamedGroups {
   private final ReplicaHost replicas;
   private final GroupRouter router;
   private final GroupCommands commands;
+  private final DirectoryChanges changes;
   private final AtomicBoolean isScheduled = new AtomicBoolean();
   private final Queue<Waiter> waiters = new ConcurrentLinkedQueue<>();
 
@@ -98,6 +99,7 @@ final class NamedGroups {
             node.ports(), node.options().groupsMax(), self, catalogue, this::newReplica);
     router = new GroupRouter(node, ofDefault, this::statusOf, refresh, heldCalls);
     commands = new GroupCommands(router, this::engine, cluster == null ? null : cluster.peers());
+    changes = new DirectoryChanges(catalogue, commands);
   }
 
   private HostedReplica newReplica(GroupId group, long since, List<GroupMember> initialMembers) {
@@ -138,6 +140,10 @@ final class NamedGroups {
 
   GroupCommands commands() {
     return commands;
+  }
+
+  DirectoryChanges changes() {
+    return changes;
   }
 
   boolean isInCluster() {

@@ -17,6 +17,7 @@ import dev.vez.engine.Engine;
 import dev.vez.engine.access.AccessOptions;
 import dev.vez.engine.access.ClientAccess;
 import dev.vez.engine.access.TokenHash;
+import dev.vez.engine.cluster.membership.JoinClient;
 import dev.vez.ports.api.ApiKeyAdmin;
 import dev.vez.ports.api.GroupAdmin;
 import dev.vez.ports.api.Problem;
@@ -261,6 +262,37 @@ class GroupsTest {
     cluster.logs.holdBack(0);
     cluster.scheduler.advanceMillis(10_000);
     cluster.accepted(cluster.clusterAdmin(1).removeNode(3));
+  }
+
+  @Test
+  void shouldNotRemoveTwoNodesOfAGroupConcurrently() {
+    cluster.logs.holdBack(1);
+    var first = cluster.clusterAdmin(1).removeNode(4);
+    var second = cluster.clusterAdmin(1).removeNode(3);
+    cluster.scheduler.advanceMillis(100);
+    cluster.logs.holdBack(0);
+
+    cluster.accepted(first);
+    assertThat(cluster.rejected(second)).asString().contains("would lose its majority");
+  }
+
+  @Test
+  void shouldNotLetADamagedNodeLeaveIfAGroupThatIsBeingCreatedNeedsIt() {
+    cluster.logs.holdBack(1);
+    var _ = cluster.groups().create("mail", NamePatterns.ofQueues("mail"), List.of(1L, 4L, 5L));
+    cluster.scheduler.advanceMillis(100);
+    cluster.network.cutOff(TestCluster.address(4));
+    var left =
+        JoinClient.leave(
+            cluster.network.peersOf(5, TestCluster.address(5)),
+            TestCluster.address(1),
+            TestCluster.CLUSTER_ID,
+            5);
+    cluster.scheduler.advanceMillis(2_500);
+    cluster.logs.holdBack(0);
+
+    assertThat(cluster.rejected(left)).asString().contains("no majority");
+    assertThat(cluster.engine(1).group().catalogue().members().find(5)).isNotNull();
   }
 
   @Test

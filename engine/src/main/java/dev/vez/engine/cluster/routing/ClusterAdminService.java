@@ -104,8 +104,10 @@ public final class ClusterAdminService implements ClusterAdmin {
 
   @Override
   public CompletionStage<Result<Done>> removeNode(long nodeId) {
-    return Result.then(
-        namedGroups.requireRemovable(nodeId), _ -> membership.remove(nodeId, /* returns= */ false));
+    return namedGroups.removeChecked(
+        nodeId,
+        () -> namedGroups.requireRemovable(nodeId),
+        () -> membership.remove(nodeId, /* returns= */ false));
   }
 
   @Override

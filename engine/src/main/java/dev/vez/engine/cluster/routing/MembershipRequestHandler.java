@@ -55,18 +55,25 @@ final class MembershipRequestHandler {
   private CompletionStage<Result<Done>> remove(RemoveNodeRequest request) {
     long node = request.getNodeId();
     return request.getOnlyIfDispensable()
-        ? control
-            .needs(node)
-            .thenCombine(namedGroups.need(node), Boolean::logicalOr)
-            .thenCompose(
-                isNeeded ->
-                    isNeeded
-                        ? rejected(
-                            "node_id",
-                            "there is no leader, or no majority of up-to-date voters without node "
-                                + node)
-                        : membership.remove(node, /* returns= */ true))
+        ? namedGroups.removeChecked(
+            node,
+            () -> requireDispensable(node),
+            () -> membership.remove(node, /* returns= */ true))
         : membership.remove(node, /* returns= */ false);
+  }
+
+  private CompletionStage<Result<Done>> requireDispensable(long node) {
+    return control
+        .needs(node)
+        .thenCombine(namedGroups.need(node), Boolean::logicalOr)
+        .thenCompose(
+            isNeeded ->
+                isNeeded
+                    ? rejected(
+                        "node_id",
+                        "there is no leader, or no majority of up-to-date voters without node "
+                            + node)
+                    : CompletableFuture.completedFuture(Result.accepted(Done.INSTANCE)));
   }
 
   /**

@@ -9,6 +9,7 @@ import dev.vez.ports.result.Result;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
 
 /** The named groups, as the membership of the cluster and the requests of other nodes see them. */
 public interface NamedGroupPeers {
@@ -24,6 +25,15 @@ public interface NamedGroupPeers {
    * stop.
    */
   CompletionStage<Result<Done>> requireRemovable(long nodeId);
+
+  /**
+   * Removes a node if a check passes. Repeats the check if the node's groups or the cluster's
+   * members change before the removal.
+   */
+  CompletionStage<Result<Done>> removeChecked(
+      long nodeId,
+      Supplier<CompletionStage<Result<Done>>> check,
+      Supplier<CompletionStage<Result<Done>>> removal);
 
   /** Returns the named groups with a replica on this node. */
   List<ConsensusGroupClient> hosted();
