@@ -24,7 +24,8 @@ import java.util.List;
  * @param requestedUntilMicros as in {@link LaneRecord}
  * @param dedupKeys the idempotency keys, pages of retry keys and receipts of batches that bound API
  *     keys have stored while the tenant had a backlog limit
- * @param hasBoundSchedules whether a bound API key has stored a schedule since the flow was created
+ * @param hasBoundSchedules whether a bound API key has stored a schedule since the flow was
+ *     created, or a script has moved one here from such a flow
  */
 public record FlowLimits(
     List<String> needed,

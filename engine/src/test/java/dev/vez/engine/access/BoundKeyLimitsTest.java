@@ -19,10 +19,12 @@ import dev.vez.ports.api.Caller;
 import dev.vez.ports.api.CancelRequest;
 import dev.vez.ports.api.Lookup;
 import dev.vez.ports.api.Messaging;
+import dev.vez.ports.api.Problem;
 import dev.vez.ports.api.PublishInput;
 import dev.vez.ports.api.PublishedMessage;
 import dev.vez.ports.delivery.MessageContent;
 import dev.vez.ports.delivery.PublishOptions;
+import dev.vez.ports.hooks.EnqueueHookOutput;
 import dev.vez.ports.result.Rejection;
 import dev.vez.ports.result.Result;
 import java.util.List;
@@ -32,6 +34,8 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What a tenant with a bound API key can store and occupy, in a queue with a backlog limit. */
 class BoundKeyLimitsTest {
@@ -107,6 +111,38 @@ class BoundKeyLimitsTest {
     RecordingSink sink = node.consume(QUEUE, 1);
     node.scheduler.advanceMillis(11_000);
     assertThat(sink.deliveries()).hasSize(1);
+  }
+
+  @Test
+  void shouldStillPostponeRunsAfterAScriptHasMovedTheSchedule() {
+    assertThat(publish("acme", schedule(10, 100))).isNull();
+    assignRunsTo("zenith");
+    node.scheduler.advanceMillis(1_500);
+    override(Target.ofTenant(QUEUE, "zenith"), Settings.NONE.with(Setting.PAUSED, true));
+    node.crashAndRestart();
+
+    for (int i = 0; i < 300; i++) {
+      node.scheduler.advanceMillis(50);
+      assertThat(node.summary(QUEUE).depth()).isZero();
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"acme", "zenith"})
+  void shouldNotReportAScheduleAsOverdueWhileTheTenantOfItsRunsIsPaused(String tenant) {
+    assertThat(publish("acme", schedule(10, 600_000))).isNull();
+    assignRunsTo(tenant);
+    override(Target.ofTenant(QUEUE, tenant), Settings.NONE.with(Setting.PAUSED, true));
+
+    node.scheduler.advanceMillis(180_000);
+    assertThat(node.summary(QUEUE).depth()).isZero();
+    assertThat(node.accepted(node.engine().admin().explain(QUEUE, null)).diagnosis().problems())
+        .extracting(Problem::kind)
+        .doesNotContain(Problem.Kind.SCHEDULE_OVERDUE);
+
+    override(Target.ofTenant(QUEUE, tenant), Settings.NONE.with(Setting.PAUSED, false));
+    node.scheduler.advanceMillis(11_000);
+    assertThat(node.summary(QUEUE).depth()).isOne();
   }
 
   @Test
@@ -243,6 +279,11 @@ class BoundKeyLimitsTest {
   private void timeOutBatches(int count) {
     publishAll("acme", count, i -> followUp("batch-" + i, 1));
     node.scheduler.advanceMillis(100);
+  }
+
+  private void assignRunsTo(String tenant) {
+    node.hooks.deciding("script", _ -> new EnqueueHookOutput(tenant, 1, List.of()));
+    override(Target.ofQueue(QUEUE), Settings.NONE.with(Setting.ON_ENQUEUE, "script"));
   }
 
   private void override(Target target, Settings settings) {

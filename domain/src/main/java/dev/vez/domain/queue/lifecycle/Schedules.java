@@ -194,14 +194,20 @@ public final class Schedules {
       if (!hasSameId(row, answer)
           || !hasSameTime(schedule, answer)
           || row.isCancelledWithTenant()
-          || (run != null && !isExtra && isPostponed(row.flow(), run))
           || (run != null
               && !group.fairLimits.allowsTenant(queue, run.tenant(), command.tenantBytesMax()))) {
         continue;
       }
+      Flow flow = run == null ? row.flow() : follow(row, run);
+      if (run != null && !isExtra && isPostponed(flow, run)) {
+        if (flow != row.flow()) {
+          // Under its old tenant, the schedule would look overdue while the new one is paused.
+          waiting.remove(row);
+          waiting.put(flow, row.place(), group.entry.nextPosition(), row.message());
+        }
+        continue;
+      }
       waiting.remove(row);
-      // A new script may have chosen another tenant. The schedule follows its runs.
-      Flow flow = run == null ? row.flow() : queue.flowFor(run.tenant());
       Schedule.Runs runs = schedule.runs();
       if (run != null && isRunning(queue, answer.uniqueKey())) {
         runs = runs.afterSkip();
@@ -217,6 +223,18 @@ public final class Schedules {
       put(flow, group.entry.nextPosition(), row.message(), next.with(runs));
     }
     return new RunSchedules.Ran(started, skipped);
+  }
+
+  /**
+   * Returns the flow of a run, to which its schedule moves if a script has chosen another tenant.
+   * The restrictions on the schedules of bound API keys move with it.
+   */
+  private static Flow follow(WaitingMessage row, NewMessage run) {
+    Flow flow = row.flow().queue.flowFor(run.tenant());
+    if (flow != row.flow() && row.flow().limits.hasBoundSchedules()) {
+      flow.limits.noteBoundSchedule();
+    }
+    return flow;
   }
 
   /**

@@ -126,7 +126,7 @@ public final class TenantLimits {
     return dedupKeys.at(nowMicros());
   }
 
-  /** Notes that a bound API key has stored a schedule in this flow. */
+  /** Notes that this flow may contain a schedule of a bound API key. */
   public void noteBoundSchedule() {
     flow.markDirty();
     hasBoundSchedules = true;
