@@ -21,6 +21,10 @@
   <dependencies>
     <dependency>
       <groupId>dev.vez</groupId>
+      <artifactId>vez-domain</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>dev.vez</groupId>
       <artifactId>vez-ports</artifactId>
     </dependency>
     <dependency>

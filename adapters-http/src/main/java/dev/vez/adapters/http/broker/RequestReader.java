@@ -3,6 +3,7 @@ package dev.vez.adapters.http.broker;
 import com.google.gson.Strictness;
 import com.google.gson.stream.JsonReader;
 import com.google.gson.stream.JsonToken;
+import dev.vez.domain.hash.Sha256;
 import dev.vez.ports.limit.FairQuota;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
@@ -15,6 +16,7 @@ import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.Deque;
 import java.util.HashSet;
+import java.util.HexFormat;
 import java.util.Set;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
@@ -60,7 +62,7 @@ public final class RequestReader {
   /** Splits an IP address's memory quota by API key, for clients behind a shared proxy. */
   static void identify(Request request, String apiKey) {
     if (!apiKey.isEmpty()) {
-      String key = Integer.toHexString(apiKey.hashCode());
+      String key = HexFormat.of().formatHex(Sha256.of(apiKey));
       request.setAttribute(CLIENT, FairQuota.partOf(Request.getRemoteAddr(request), key));
     }
   }
