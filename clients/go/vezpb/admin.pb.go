@@ -276,7 +276,7 @@ const (
 	QueueState_QUEUE_STATE_PAUSED QueueState = 2
 	// No worker is connected.
 	QueueState_QUEUE_STATE_NO_WORKER QueueState = 3
-	// The queue has as many running jobs as the server allows (`queue.max_in_flight`).
+	// The queue has as many running jobs as the server allows (`queue.max_running`).
 	QueueState_QUEUE_STATE_RUNNING_LIMIT QueueState = 4
 	// All workers have as many messages as they accept.
 	QueueState_QUEUE_STATE_WORKERS_BUSY QueueState = 5

@@ -55,9 +55,9 @@ public final class ConfigKeys {
           ENGINE.drainMillis(),
           "Grace period for open calls on shutdown, in milliseconds.");
 
-  public static final ConfigKey<Long> MAX_IN_FLIGHT =
+  public static final ConfigKey<Long> MAX_RUNNING =
       new ConfigKey<>(
-          "queue.max_in_flight",
+          "queue.max_running",
           wholeNumber(1, 100_000_000),
           (long) ENGINE.initialSettings().leasesPerGroupMax(),
           "Maximum number of running jobs across all queues. Deliveries pause at the limit."
@@ -219,7 +219,7 @@ public final class ConfigKeys {
           TlsKeys.CERTIFICATE,
           TlsKeys.KEY,
           TlsKeys.AUTHORITIES,
-          MAX_IN_FLIGHT,
+          MAX_RUNNING,
           MAX_ATTEMPTS,
           GROUPS_MAX,
           SCRIPTS_ENABLED,

@@ -103,9 +103,7 @@ public final class EngineOptionsMapper {
   private static GroupSettings settings(Config config, long heapBytes) {
     int runningMax =
         Math.clamp(
-            shareOfHeap(config, heapBytes) / LEASE_BYTES,
-            1,
-            config.number(ConfigKeys.MAX_IN_FLIGHT));
+            shareOfHeap(config, heapBytes) / LEASE_BYTES, 1, config.number(ConfigKeys.MAX_RUNNING));
     return EngineOptions.settings(runningMax, config.number(ConfigKeys.MAX_ATTEMPTS));
   }
 }

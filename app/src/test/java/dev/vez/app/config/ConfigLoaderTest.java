@@ -69,7 +69,7 @@ final class ConfigLoaderTest {
             key_file = "vez.key"
             ca_file = "clients.pem"
             [queue]
-            max_in_flight = 5
+            max_running = 5
             max_attempts = 7
             [groups]
             max = 1
@@ -303,18 +303,18 @@ final class ConfigLoaderTest {
             """
             [queue]
             max_attempts = 2
-            max_in_flight = 2
+            max_running = 2
             [lua]
             default_timeout_ms = 2
             """);
-    environment.put("VEZ_QUEUE_MAX_IN_FLIGHT", "3");
+    environment.put("VEZ_QUEUE_MAX_RUNNING", "3");
     environment.put("VEZ_LUA_DEFAULT_TIMEOUT_MS", "3");
     settings = List.of("lua.default_timeout_ms=4");
 
     Config config = loaded(load(Optional.of(file), List.of()));
 
     assertThat(config.get(ConfigKeys.MAX_ATTEMPTS)).isEqualTo(2);
-    assertThat(config.get(ConfigKeys.MAX_IN_FLIGHT)).isEqualTo(3);
+    assertThat(config.get(ConfigKeys.MAX_RUNNING)).isEqualTo(3);
     assertThat(config.get(ConfigKeys.SCRIPT_TIMEOUT_MS)).isEqualTo(4);
   }
 

@@ -47,7 +47,7 @@ final class WaitTexts {
           "No deliveries: the queue is paused (vez queue resume " + queue + ").";
       case QUEUE_STATE_NO_WORKER -> "No deliveries: no worker is connected.";
       case QUEUE_STATE_RUNNING_LIMIT ->
-          "No deliveries: the limit on running jobs is reached (queue.max_in_flight).";
+          "No deliveries: the limit on running jobs is reached (queue.max_running).";
       case QUEUE_STATE_WORKERS_BUSY ->
           "No deliveries: " + workers + ", but none is accepting more messages.";
       case QUEUE_STATE_UNSPECIFIED, UNRECOGNIZED ->

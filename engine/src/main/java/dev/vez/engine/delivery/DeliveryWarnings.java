@@ -48,7 +48,7 @@ final class DeliveryWarnings {
           warn(
               pauses,
               "Delivery from queue {} is paused until a running job is settled or its lease"
-                  + " expires: the limit on running jobs is reached (queue.max_in_flight;"
+                  + " expires: the limit on running jobs is reached (queue.max_running;"
                   + " logged at most once per minute)",
               last);
         }

@@ -52,7 +52,7 @@ final class LogLinesIT {
     log.start();
     ENGINE.addAppender(log);
     ENGINE.setLevel(Level.WARN);
-    server = VezServer.start(TestConfig.with(folder, "queue.max_in_flight=2"));
+    server = VezServer.start(TestConfig.with(folder, "queue.max_running=2"));
     client = TestClient.of(new BrokerAddress("127.0.0.1", server.port()));
   }
 

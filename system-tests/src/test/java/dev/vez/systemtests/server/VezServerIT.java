@@ -203,7 +203,7 @@ final class VezServerIT {
   @CsvSource({
     "queue.orders.tier, gold, only scripts can read it",
     "weight.gold, 3, only scripts can read it",
-    "queue.max_in_flight, 3, only scripts can read it",
+    "queue.max_running, 3, only scripts can read it",
     "concurrency.orders/acme, 3, ''",
     "throttle.provider:slow, '10,20', ''",
     "idempotency.window_ms, 10000, ''",
