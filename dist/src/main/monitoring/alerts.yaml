@@ -131,7 +131,7 @@ groups:
 
       - alert: VezBackupOld
         # Silent until there is a first backup.
-        expr: time() - max by (job) (vez_backup_latest_seconds) > 2 * 86400
+        expr: time() - max by (job) (vez_backup_latest_timestamp_seconds) > 2 * 86400
         labels:
           severity: warning
         annotations:
@@ -140,7 +140,7 @@ groups:
           runbook_url: docs/operations/alerts.md#vezbackupold
 
       - alert: VezCertificateExpires
-        expr: vez_certificate_expiry_seconds - time() < 14 * 86400
+        expr: vez_certificate_expiry_timestamp_seconds - time() < 14 * 86400
         labels:
           severity: warning
         annotations:
@@ -200,13 +200,13 @@ groups:
         expr: |-
           sum by (job, queue) (
             increase(vez_messages_nacked_total[30m])
-            or label_replace(increase(vez_messages_expired_total[30m]), "kind", "expired", "", "")
+            or label_replace(increase(vez_messages_lease_expired_total[30m]), "kind", "expired", "", "")
             or label_replace(increase(vez_messages_disconnected_total[30m]), "kind", "disconnected", "", "")
           ) > 10
             unless on (job, queue) sum by (job, queue) (
               increase(vez_messages_acked_total[5m])
               or label_replace(-increase(vez_messages_nacked_total[5m]), "kind", "nacked", "", "")
-              or label_replace(-increase(vez_messages_expired_total[5m]), "kind", "expired", "", "")
+              or label_replace(-increase(vez_messages_lease_expired_total[5m]), "kind", "expired", "", "")
               or label_replace(-increase(vez_messages_disconnected_total[5m]), "kind", "disconnected", "", "")
             ) > 0
         for: 5m

@@ -374,9 +374,9 @@ tests:
     interval: 1h
     input_series:
       # Tests begin in 1970. One follower lags behind, and the daily backups end after the second one.
-      - series: 'vez_backup_latest_seconds{job="vez", instance="a:9464"}'
+      - series: 'vez_backup_latest_timestamp_seconds{job="vez", instance="a:9464"}'
         values: '0x23 86400x72'
-      - series: 'vez_backup_latest_seconds{job="vez", instance="b:9464"}'
+      - series: 'vez_backup_latest_timestamp_seconds{job="vez", instance="b:9464"}'
         values: '0x96'
     promql_expr_test:
       - expr: count by (alertname, job) (ALERTS{alertstate="firing"})
@@ -392,9 +392,9 @@ tests:
     interval: 1h
     input_series:
       # Tests begin in 1970: one certificate expires after 15 days, the other one after a year.
-      - series: 'vez_certificate_expiry_seconds{job="vez", instance="a:9464", connections="clients"}'
+      - series: 'vez_certificate_expiry_timestamp_seconds{job="vez", instance="a:9464", connections="clients"}'
         values: '1296000x48'
-      - series: 'vez_certificate_expiry_seconds{job="vez", instance="a:9464", connections="nodes"}'
+      - series: 'vez_certificate_expiry_timestamp_seconds{job="vez", instance="a:9464", connections="nodes"}'
         values: '31536000x48'
     promql_expr_test:
       - expr: count by (alertname, connections) (ALERTS{alertstate="firing"})
@@ -436,7 +436,7 @@ tests:
         values: '0+100x40'
       - series: 'vez_messages_nacked_total{job="vez", instance="a:9464", queue="orders"}'
         values: '0+30x40'
-      - series: 'vez_messages_expired_total{job="vez", instance="a:9464", queue="orders"}'
+      - series: 'vez_messages_lease_expired_total{job="vez", instance="a:9464", queue="orders"}'
         values: '0+30x40'
     promql_expr_test:
       - expr: count by (alertname, queue) (ALERTS{alertstate="firing"})
@@ -776,14 +776,14 @@ tests:
   - name: VezBackupOld stays silent for the backup of yesterday
     interval: 1m
     input_series:
-      - series: 'vez_backup_latest_seconds{job="vez", instance="a:9464"}'
+      - series: 'vez_backup_latest_timestamp_seconds{job="vez", instance="a:9464"}'
         values: '-100000x60'
     promql_expr_test: *silence
 
   - name: VezCertificateExpires stays silent with 15 days left
     interval: 1m
     input_series:
-      - series: 'vez_certificate_expiry_seconds{job="vez", instance="a:9464"}'
+      - series: 'vez_certificate_expiry_timestamp_seconds{job="vez", instance="a:9464"}'
         values: '1296000x60'
     promql_expr_test: *silence
 

@@ -112,7 +112,6 @@ class AlertsIT {
     Host.run(new ProcessBuilder(PROMTOOL, "check", "rules", file.toString()));
   }
 
-  /** The name of one metric ends with an abbreviated unit, because existing clients expect it. */
   @Test
   void shouldExportMetricsThatFollowTheConventions() throws IOException, InterruptedException {
     int port;
@@ -133,9 +132,7 @@ class AlertsIT {
             .redirectErrorStream(true)
             .redirectInput(page.toFile())
             .start();
-    assertThat(check.inputReader().lines())
-        .containsExactly(
-            "vez_lua_execution_duration_us metric names should not contain abbreviated units");
+    assertThat(check.inputReader().lines()).isEmpty();
   }
 
   private static void read(URI address, Path page) {

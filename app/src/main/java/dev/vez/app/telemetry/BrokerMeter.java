@@ -37,11 +37,9 @@ final class BrokerMeter implements Telemetry {
           0.001, 0.002, 0.005, 0.01, 0.02, 0.05, 0.1, 0.2, 0.5, 1.0, 2.0, 5.0, 10.0, 30.0, 60.0,
           600.0);
 
-  /** Bucket boundaries in microseconds. */
+  /** Bucket boundaries from 1 µs to 50 ms, in seconds. */
   private static final List<Double> HOOK_BOUNDS =
-      List.of(
-          1.0, 2.0, 5.0, 10.0, 20.0, 50.0, 100.0, 200.0, 500.0, 1_000.0, 5_000.0, 10_000.0,
-          50_000.0);
+      List.of(1e-6, 2e-6, 5e-6, 1e-5, 2e-5, 5e-5, 1e-4, 2e-4, 5e-4, 0.001, 0.005, 0.01, 0.05);
 
   private final Meter meter;
   private final MeteredQueues queues;
@@ -74,6 +72,7 @@ final class BrokerMeter implements Telemetry {
       String name =
           switch (event) {
             case LEASED -> "vez.messages.delivered";
+            case EXPIRED -> "vez.messages.lease_expired";
             case RELEASED -> "vez.batches.released";
             case TIMED_OUT -> "vez.batches.timed_out";
             case RUN_STARTED -> "vez.schedule.runs";
@@ -98,10 +97,10 @@ final class BrokerMeter implements Telemetry {
     throughput = counter("vez.tenant.deliveries", "{message}", "Messages delivered, by tenant");
     rounds =
         counter(
-            "vez.scheduler.drr.rounds",
+            "vez.scheduler.rounds",
             "{round}",
             "Completed scheduling rounds, in which every active tenant had its turn");
-    visits = counter("vez.scheduler.drr.turns", "{tenant}", "Tenant turns in scheduling rounds");
+    visits = counter("vez.scheduler.turns", "{tenant}", "Tenant turns in scheduling rounds");
     decisions =
         counter(
             "vez.shared_limit.decisions",
@@ -113,9 +112,7 @@ final class BrokerMeter implements Telemetry {
             "s",
             "Time to make log entries durable: an fsync, on a majority of the nodes in a cluster",
             COMMIT_BOUNDS);
-    hookDuration =
-        histogram(
-            "vez.lua.execution_duration_us", "", "Script run time, in microseconds", HOOK_BOUNDS);
+    hookDuration = histogram("vez.lua.execution_duration", "s", "Script run time", HOOK_BOUNDS);
     hookErrors = counter("vez.lua.errors", "{error}", "Script calls that failed");
   }
 
@@ -208,7 +205,7 @@ final class BrokerMeter implements Telemetry {
 
   @Override
   public void hookRan(HookKind hook, String queue, long durationNanos) {
-    hookDuration.record(durationNanos / 1e3, queues.get(queue).withHook(hook));
+    hookDuration.record(durationNanos / 1e9, queues.get(queue).withHook(hook));
   }
 
   @Override

@@ -154,7 +154,7 @@ public final class BrokerTelemetry implements AutoCloseable {
     Attributes attributes = common.toBuilder().put("connections", connections).build();
     var _ =
         meter
-            .gaugeBuilder("vez.certificate.expiry")
+            .gaugeBuilder("vez.certificate.expiry_timestamp")
             .ofLongs()
             .setUnit("s")
             .setDescription(

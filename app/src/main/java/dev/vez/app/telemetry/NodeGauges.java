@@ -43,7 +43,7 @@ final class NodeGauges {
         () -> monitor.isServing() ? 1 : 0);
     var _ =
         meter
-            .gaugeBuilder("vez.backup.latest")
+            .gaugeBuilder("vez.backup.latest_timestamp")
             .ofLongs()
             .setUnit("s")
             .setDescription(

@@ -303,7 +303,7 @@ final class BackupIT extends ClusterProcesses {
   private static Optional<Long> latestBackup(int port) throws IOException, InterruptedException {
     try (HttpClient http = HttpClient.newHttpClient()) {
       URI page = URI.create("http://127.0.0.1:" + port + "/metrics");
-      return Pattern.compile("(?m)^vez_backup_latest_seconds\\{.*} (.+)$")
+      return Pattern.compile("(?m)^vez_backup_latest_timestamp_seconds\\{.*} (.+)$")
           .matcher(
               http.send(HttpRequest.newBuilder(page).build(), HttpResponse.BodyHandlers.ofString())
                   .body())

@@ -113,9 +113,9 @@ final class MetricsIT {
             .containsPattern(
                 "(?m)^vez_shared_limit_decisions_total\\{.*result=\"hit\".*shared_limit=\"api\".*} [1-9]")
             .containsPattern("(?m)^vez_shared_limit_tokens\\{.*shared_limit=\"api\".*} 0")
-            .containsPattern("(?m)^vez_scheduler_drr_turns_total\\{.*queue=\"orders\".*} [1-9]")
+            .containsPattern("(?m)^vez_scheduler_turns_total\\{.*queue=\"orders\".*} [1-9]")
             .containsPattern(
-                "(?m)^vez_lua_execution_duration_us_count\\{.*hook=\".*queue=\"orders\"");
+                "(?m)^vez_lua_execution_duration_seconds_count\\{.*hook=\".*queue=\"orders\"");
         assertThat(undescribed(page)).isEmpty();
       }
     }

@@ -44,7 +44,7 @@ final class MetricsTlsIT {
 
   private static final Duration DAY = Duration.ofDays(1);
   private static final Pattern CLIENTS_EXPIRY =
-      Pattern.compile("vez_certificate_expiry_seconds\\{connections=\"clients\".*} (.+)");
+      Pattern.compile("vez_certificate_expiry_timestamp_seconds\\{connections=\"clients\".*} (.+)");
 
   private static final String TOKEN = "metrics-token-of-a-test";
 
