@@ -1,6 +1,6 @@
 package dev.vez.app.tls;
 
-import dev.vez.client.PrivateKeyFile;
+import dev.vez.client.internal.PrivateKeyFile;
 import io.grpc.util.CertificateUtils;
 import java.io.IOException;
 import java.io.InputStream;

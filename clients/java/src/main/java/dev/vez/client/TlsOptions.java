@@ -1,5 +1,6 @@
 package dev.vez.client;
 
+import dev.vez.client.internal.PrivateKeyFile;
 import io.grpc.ChannelCredentials;
 import io.grpc.TlsChannelCredentials;
 import java.io.ByteArrayInputStream;
@@ -14,8 +15,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param caCertificates CA certificates to trust; null for those that Java trusts
  * @param certificate client certificate; null if brokers do not require one
- * @param key private key of the client certificate, in a format of {@link PrivateKeyFile}; set both
- *     or neither
+ * @param key private key of the client certificate, as PKCS#8, PKCS#1 or SEC1; set both or neither
  */
 public record TlsOptions(
     @Nullable Path caCertificates, @Nullable Path certificate, @Nullable Path key) {

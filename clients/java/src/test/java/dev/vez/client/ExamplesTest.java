@@ -32,7 +32,7 @@ final class ExamplesTest {
   void shouldCompile() throws IOException {
     List<String> examples = new ArrayList<>();
     try (Stream<Path> sources = Files.list(SOURCES)) {
-      for (Path source : sources.sorted().toList()) {
+      for (Path source : sources.filter(Files::isRegularFile).sorted().toList()) {
         Matcher matcher = EXAMPLE.matcher(Files.readString(source));
         while (matcher.find()) {
           examples.add(matcher.group(1).replaceAll("(?m)^ *\\* ?", ""));

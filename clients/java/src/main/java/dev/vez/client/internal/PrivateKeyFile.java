@@ -1,4 +1,4 @@
-package dev.vez.client;
+package dev.vez.client.internal;
 
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -73,7 +73,7 @@ public final class PrivateKeyFile {
   }
 
   /** Returns a key as PKCS#8 in PEM format. */
-  static byte[] toPem(PrivateKey key) {
+  public static byte[] toPem(PrivateKey key) {
     return ("-----BEGIN PRIVATE KEY-----\n"
             + Base64.getMimeEncoder().encodeToString(key.getEncoded())
             + "\n-----END PRIVATE KEY-----\n")
