@@ -39,7 +39,7 @@ final class SteadyLoad implements AutoCloseable {
   /** Starts one producer per client. */
   SteadyLoad(String queue, List<VezClient> clients) {
     this.queue = queue;
-    ProducerOptions options = ProducerOptions.DEFAULT.withUnanswered(UNANSWERED);
+    ProducerOptions options = ProducerOptions.DEFAULT.withUnansweredMessages(UNANSWERED);
     producers = clients.stream().map(client -> client.producer(options)).toList();
     threads =
         producers.stream()

@@ -270,8 +270,7 @@ public final class BrokerOptions {
     if (timeout.isZero() || timeout.compareTo(REQUEST_TIMEOUT_MAX) > 0) {
       throw new IllegalArgumentException("--request-timeout must be between 1ms and 1h");
     }
-    ClientOptions client =
-        new ClientOptions(timeout, timeout, ClientOptions.DEFAULT.maxMessageBytes());
+    ClientOptions client = ClientOptions.DEFAULT.withConnectTimeout(timeout).withTimeout(timeout);
     if (isEncrypted(options)) {
       Path trusted = path(options, options.containsKey(CA) ? CA : DEFAULT_CA);
       client =

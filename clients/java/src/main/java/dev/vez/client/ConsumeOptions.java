@@ -7,17 +7,9 @@ import java.util.Objects;
  * Options of {@link VezClient#consume}. A value that is out of range causes an {@link
  * IllegalArgumentException}.
  *
- * @param concurrency number of jobs that run in parallel, 1 to 100,000; with Java 24 or later, each
- *     has a virtual thread
- * @param prefetch maximum number of messages that the consumer holds, including running jobs, 1 to
- *     100,000; or {@link #ADAPTIVE_PREFETCH}
- * @param maxJobs number of jobs after which the consumer ends, 0 for no limit. The consumer never
- *     receives more messages than this
- * @param shutdownTimeout how long running jobs may take after {@link Consumer#close} or SIGTERM,
- *     before they get the stop signal; zero or more
+ * <p>Immutable. Start with {@link #DEFAULT}.
  */
-public record ConsumeOptions(
-    int concurrency, int prefetch, long maxJobs, Duration shutdownTimeout) {
+public final class ConsumeOptions {
 
   /**
    * Adapts the prefetch to the speed of the handlers. If a job takes at least ten round trips to
@@ -34,7 +26,12 @@ public record ConsumeOptions(
   public static final ConsumeOptions DEFAULT =
       new ConsumeOptions(1, ADAPTIVE_PREFETCH, 0, Duration.ofSeconds(20));
 
-  public ConsumeOptions {
+  private final int concurrency;
+  private final int prefetch;
+  private final long maxJobs;
+  private final Duration shutdownTimeout;
+
+  private ConsumeOptions(int concurrency, int prefetch, long maxJobs, Duration shutdownTimeout) {
     Arguments.range("concurrency", concurrency, 1, JOBS_MAX);
     Arguments.range("prefetch", prefetch, ADAPTIVE_PREFETCH, JOBS_MAX);
     Arguments.range("maxJobs", maxJobs, 0, Long.MAX_VALUE);
@@ -42,6 +39,42 @@ public record ConsumeOptions(
       throw new IllegalArgumentException(
           "shutdownTimeout must not be negative, but is " + shutdownTimeout);
     }
+    this.concurrency = concurrency;
+    this.prefetch = prefetch;
+    this.maxJobs = maxJobs;
+    this.shutdownTimeout = shutdownTimeout;
+  }
+
+  /**
+   * Number of jobs that run in parallel, 1 to 100,000; with Java 24 or later, each has a virtual
+   * thread.
+   */
+  public int concurrency() {
+    return concurrency;
+  }
+
+  /**
+   * Maximum number of messages that the consumer holds, including running jobs, 1 to 100,000; or
+   * {@link #ADAPTIVE_PREFETCH}.
+   */
+  public int prefetch() {
+    return prefetch;
+  }
+
+  /**
+   * Number of jobs after which the consumer ends, 0 for no limit. The consumer never receives more
+   * messages than this.
+   */
+  public long maxJobs() {
+    return maxJobs;
+  }
+
+  /**
+   * How long running jobs may take after {@link Consumer#close} or SIGTERM, before they get the
+   * stop signal; zero or more.
+   */
+  public Duration shutdownTimeout() {
+    return shutdownTimeout;
   }
 
   /** Returns a copy with the given number of parallel jobs. */

@@ -40,7 +40,7 @@ import java.util.concurrent.CompletionStage;
  *
  * <p>Messages for one queue are accepted in the order in which they were passed to the producer. If
  * some are sent again or have an unknown outcome, later ones may overtake them. With safe retries
- * and one batch in flight at a time ({@link ProducerOptions#withBatchesInFlight}), only messages
+ * and one request in flight at a time ({@link ProducerOptions#withRequestsInFlight}), only messages
  * that have failed can be overtaken.
  */
 public final class Producer implements Publisher, AutoCloseable {

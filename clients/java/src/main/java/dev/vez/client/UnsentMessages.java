@@ -122,21 +122,21 @@ final class UnsentMessages {
     final PriorityQueue<Outgoing> messages =
         new PriorityQueue<>(Comparator.comparingLong(Outgoing::number));
     Duration backlogDelay = BACKLOG_DELAY_MIN;
-    int batchesInFlight;
+    int requestsInFlight;
 
     /** Nothing is sent before this time, because the broker has rejected messages. */
     long heldUntilNanos = System.nanoTime();
 
     boolean isUnused() {
-      return messages.isEmpty() && batchesInFlight == 0;
+      return messages.isEmpty() && requestsInFlight == 0;
     }
 
-    boolean maySend(long now, int batchesMax) {
-      return !messages.isEmpty() && batchesInFlight < batchesMax && now - heldUntilNanos >= 0;
+    boolean maySend(long now, int requestsMax) {
+      return !messages.isEmpty() && requestsInFlight < requestsMax && now - heldUntilNanos >= 0;
     }
   }
 
-  private final int batchesMax;
+  private final int requestsMax;
   private final boolean usesRetryKeys;
   private final long timeoutNanos;
   private final long retryWindowMillis;
@@ -148,7 +148,7 @@ final class UnsentMessages {
   private long lastNumber;
 
   UnsentMessages(ProducerOptions options, LongSupplier wallMillis) {
-    this.batchesMax = options.batchesInFlight();
+    this.requestsMax = options.requestsInFlight();
     this.timeoutNanos = Arguments.nanos(options.timeout());
     this.usesRetryKeys = options.isIdempotent();
     this.retryWindowMillis =
@@ -191,9 +191,9 @@ final class UnsentMessages {
     for (Map.Entry<Destination, OfQueue> each : queues.entrySet()) {
       Destination to = each.getKey();
       OfQueue queue = each.getValue();
-      if (queue.maySend(now, to.followUp().isEmpty() ? batchesMax : 1)
+      if (queue.maySend(now, to.followUp().isEmpty() ? requestsMax : 1)
           && isWanted.test(to.queue())) {
-        queue.batchesInFlight++;
+        queue.requestsInFlight++;
         queues.remove(to);
         queues.put(to, queue); // Other queues are next.
         List<Outgoing> taken = take(queue.messages, Math.min(BATCH_BYTES, bytesMax));
@@ -260,7 +260,7 @@ final class UnsentMessages {
    */
   void answered(Request batch, List<Outgoing> again, Duration delay) {
     OfQueue queue = Objects.requireNonNull(queues.get(Destination.of(batch)));
-    queue.batchesInFlight--;
+    queue.requestsInFlight--;
     queue.messages.addAll(again);
     if (batch.messages().get(0).isMember() && again.size() < batch.messages().size()) {
       restartTimeouts(queue.messages);

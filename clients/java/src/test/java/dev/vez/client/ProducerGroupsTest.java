@@ -45,7 +45,7 @@ final class ProducerGroupsTest {
                         .setCode(Status.Code.UNAVAILABLE.value())
                         .setReason("DRAINING"))
                 : StreamingBroker.accepted(request);
-    try (Producer producer = client.producer(ProducerOptions.DEFAULT.withUnanswered(1))) {
+    try (Producer producer = client.producer(ProducerOptions.DEFAULT.withUnansweredMessages(1))) {
       var waiting = producer.send(Message.of("lost", "")).toCompletableFuture();
 
       producer.publish(Message.of("a", ""));

@@ -129,7 +129,7 @@ final class ProducerTest {
   @Test
   void shouldSendABatchOfEachQueueWhileABusyQueueWaits() throws Exception {
     broker.onBatch = request -> null;
-    try (Producer producer = client.producer(ProducerOptions.DEFAULT.withBatchesInFlight(1))) {
+    try (Producer producer = client.producer(ProducerOptions.DEFAULT.withRequestsInFlight(1))) {
       for (String queue : List.of("busy", "busy", "a", "busy", "b")) {
         send(producer, queue, "m");
       }
@@ -145,7 +145,7 @@ final class ProducerTest {
   @Test
   void shouldHoldBackWhoeverGivesMoreThanMayBeUnanswered() throws Exception {
     broker.onBatch = request -> null;
-    try (Producer producer = client.producer(ProducerOptions.DEFAULT.withUnanswered(2))) {
+    try (Producer producer = client.producer(ProducerOptions.DEFAULT.withUnansweredMessages(2))) {
       CompletableFuture<String> first = send(producer, "q", "1").toCompletableFuture();
       next();
       send(producer, "q", "2");
@@ -385,7 +385,7 @@ final class ProducerTest {
   @Test
   void shouldSendNothingOfAQueueBeforeWhatWasRefused() throws Exception {
     leadAfter(2);
-    try (Producer producer = client.producer(ProducerOptions.DEFAULT.withBatchesInFlight(1))) {
+    try (Producer producer = client.producer(ProducerOptions.DEFAULT.withRequestsInFlight(1))) {
       List<CompletionStage<String>> answers = new ArrayList<>(List.of(send(producer, "q", "m0")));
       next();
       IntStream.range(1, 4).forEach(i -> answers.add(send(producer, "q", "m" + i)));
@@ -502,7 +502,7 @@ final class ProducerTest {
 
   @Test
   void shouldServeManyThreads() throws Exception {
-    try (Producer producer = client.producer(ProducerOptions.DEFAULT.withUnanswered(64))) {
+    try (Producer producer = client.producer(ProducerOptions.DEFAULT.withUnansweredMessages(64))) {
       List<Thread> threads = new ArrayList<>();
       AtomicInteger answered = new AtomicInteger();
       for (int t = 0; t < 8; t++) {

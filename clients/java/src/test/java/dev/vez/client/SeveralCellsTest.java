@@ -64,7 +64,7 @@ final class SeveralCellsTest {
   void shouldNotLetAStalledCellHoldUpTheOther() {
     b.onBatch = _ -> null;
     ProducerOptions options =
-        ProducerOptions.DEFAULT.withUnanswered(1).withTimeout(Duration.ofHours(1));
+        ProducerOptions.DEFAULT.withUnansweredMessages(1).withTimeout(Duration.ofHours(1));
     try (Producer producer = client.producer(options)) {
       CompletionStage<Published> waiting = producer.send(Message.of("q", "1").tenant("bob"));
 

@@ -44,7 +44,10 @@ import org.junit.jupiter.api.Timeout;
 final class VezClientTest {
 
   private static final ClientOptions IMPATIENT =
-      new ClientOptions(Duration.ofMillis(300), Duration.ofMillis(200), 1024);
+      ClientOptions.DEFAULT
+          .withConnectTimeout(Duration.ofMillis(300))
+          .withTimeout(Duration.ofMillis(200))
+          .withMaxMessageBytes(1024);
 
   /** The answers to the next calls. */
   private final Queue<StatusRuntimeException> failures = new ConcurrentLinkedQueue<>();

@@ -37,7 +37,10 @@ public final class BrokerProcess implements AutoCloseable {
   private static final int PORT_TRIES = 3;
   private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
   private static final ClientOptions PROBE =
-      new ClientOptions(Duration.ofSeconds(2), Duration.ofSeconds(5), 4 * 1024 * 1024);
+      ClientOptions.DEFAULT
+          .withConnectTimeout(Duration.ofSeconds(2))
+          .withTimeout(Duration.ofSeconds(5))
+          .withMaxMessageBytes(4 * 1024 * 1024);
 
   static {
     Runtime.getRuntime()

@@ -33,7 +33,11 @@ public final class Recorder {
   public Recorder(History history, Payloads payloads, Duration callLimit) {
     this.history = history;
     this.payloads = payloads;
-    this.clientOptions = new ClientOptions(CONNECT_LIMIT, callLimit, MESSAGE_BYTES_MAX);
+    this.clientOptions =
+        ClientOptions.DEFAULT
+            .withConnectTimeout(CONNECT_LIMIT)
+            .withTimeout(callLimit)
+            .withMaxMessageBytes(MESSAGE_BYTES_MAX);
   }
 
   /** Records a fault. */

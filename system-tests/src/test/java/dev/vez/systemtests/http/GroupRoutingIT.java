@@ -240,7 +240,9 @@ final class GroupRoutingIT {
         VezClient client = VezClient.of(new BrokerAddress("127.0.0.1", node.port()));
         Producer producer =
             client.producer(
-                ProducerOptions.DEFAULT.withUnanswered(1).withTimeout(Duration.ofSeconds(15)))) {
+                ProducerOptions.DEFAULT
+                    .withUnansweredMessages(1)
+                    .withTimeout(Duration.ofSeconds(15)))) {
       createGroup(api, "{'name': 'billing', 'queues': ['bills'], 'nodes': [1, 2, 3]}");
       createGroup(api, "{'name': 'post', 'queues': ['mail'], 'nodes': [4, 5, 3]}");
       client.declareQueue("bills");

@@ -123,7 +123,7 @@ class OversizedMessageIT {
     }
 
     AtomicInteger received = new AtomicInteger();
-    ClientOptions usual = new ClientOptions(Duration.ofSeconds(5), Duration.ofSeconds(30), 4 << 20);
+    ClientOptions usual = ClientOptions.DEFAULT.withMaxMessageBytes(4 << 20);
     try (TestClient other = TestClient.of(broker.address(), usual);
         Consumer consumer =
             other.subscribe(
