@@ -80,6 +80,17 @@ final class Patches {
                         patch.apply(ports.consensus().open(group, applied, members), chance)));
   }
 
+  /** Replaces the consensus library, given the number of each Raft group. */
+  static NodeFactory consensusByGroup(BiFunction<ConsensusGroup, Integer, ConsensusGroup> patch) {
+    return ports(
+        (ports, _) ->
+            with(
+                ports,
+                (ConsensusGroupFactory)
+                    (group, applied, members) ->
+                        patch.apply(ports.consensus().open(group, applied, members), group)));
+  }
+
   /** Replaces committed entries, identically on all nodes. */
   static NodeFactory entries(BiFunction<Proposal, Long, Proposal> patch) {
     return consensus((group, _) -> new PatchedLog(group, patch));
