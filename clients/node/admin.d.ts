@@ -2307,13 +2307,18 @@ export type Repeat = {
    */
   everyMs: number;
   /**
-   * Five fields as in Unix cron: minute, hour, day of month, month, day of week.
+   * Five fields as in Unix cron: minute, hour, day of month, month, day of week. The day of month `L` is the last one.
    */
   cron: string;
   /**
    * With `cron`: an IANA time zone such as `Europe/Berlin`; empty for UTC.
    */
   zone: string;
+  /**
+   * Spreads schedules over this many milliseconds: each run starts after its planned time by an offset below this
+   * value, which is fixed for the schedule. At most one day, and at most `every_ms`.
+   */
+  jitterMs: number;
 };
 
 /**

@@ -421,14 +421,16 @@ class ReceiveResponse(_message.Message):
     def __init__(self, deliveries: _Optional[_Iterable[_Union[Delivery, _Mapping]]] = ...) -> None: ...
 
 class Repeat(_message.Message):
-    __slots__ = ["cron", "every_ms", "zone"]
+    __slots__ = ["cron", "every_ms", "jitter_ms", "zone"]
     CRON_FIELD_NUMBER: _ClassVar[int]
     EVERY_MS_FIELD_NUMBER: _ClassVar[int]
+    JITTER_MS_FIELD_NUMBER: _ClassVar[int]
     ZONE_FIELD_NUMBER: _ClassVar[int]
     cron: str
     every_ms: int
+    jitter_ms: int
     zone: str
-    def __init__(self, every_ms: _Optional[int] = ..., cron: _Optional[str] = ..., zone: _Optional[str] = ...) -> None: ...
+    def __init__(self, every_ms: _Optional[int] = ..., cron: _Optional[str] = ..., zone: _Optional[str] = ..., jitter_ms: _Optional[int] = ...) -> None: ...
 
 class RetryAfter(_message.Message):
     __slots__ = ["delay_ms", "minimum"]

@@ -18,6 +18,9 @@ public final class UnixCronParser implements CronParser {
 
   private static final int SUNDAY = 7;
 
+  /** The bit for {@code L}, the last day of the month. There is no day 0. */
+  private static final long LAST_DAY = 1;
+
   private static final Field MINUTE = new Field("minute", 0, 59, List.of());
   private static final Field HOUR = new Field("hour", 0, 23, List.of());
   private static final Field DAY = new Field("day of month", 1, 31, List.of());
@@ -38,10 +41,18 @@ public final class UnixCronParser implements CronParser {
     return new Matches(
         MINUTE.parse(fields[0]),
         HOUR.parse(fields[1]),
-        DAY.parse(fields[2]),
+        days(fields[2]),
         MONTH.parse(fields[3]),
         (weekdays | weekdays << SUNDAY) & 0xFE,
         isRestricted(fields[2]) && isRestricted(fields[4]));
+  }
+
+  private static long days(String field) {
+    long bits = 0;
+    for (String part : field.split(",", -1)) {
+      bits |= part.equals("L") ? LAST_DAY : DAY.parse(part);
+    }
+    return bits;
   }
 
   private static boolean isRestricted(String field) {
@@ -129,7 +140,8 @@ public final class UnixCronParser implements CronParser {
       }
       long weeks = weekdays * 0x8_1020_4081L; // Six copies, seven bits apart.
       long byWeekday = weeks >>> (date.withDayOfMonth(1).getDayOfWeek().getValue() - 1);
-      return (isEitherDay ? days | byWeekday : days & byWeekday)
+      long byDay = days | (days & LAST_DAY) << date.lengthOfMonth();
+      return (isEitherDay ? byDay | byWeekday : byDay & byWeekday)
           & ((2L << date.lengthOfMonth()) - 2);
     }
 

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 import dev.vez.ports.runtime.CronParser;
 import java.time.LocalDate;
 import java.time.LocalDateTime;
+import java.time.YearMonth;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -43,6 +44,12 @@ class UnixCronParserTest {
           0 0 30 2 MON      | 2027-02-01T00:00
           0 0 30-31 2-3 *   | 2027-03-30T00:00
           0 0 29 2 *        | 2028-02-29T00:00
+          0 0 L * *         | 2027-01-31T00:00
+          0 0 L FEB *       | 2027-02-28T00:00
+          0 0 30,L 2 *      | 2027-02-28T00:00
+          0 0 L,15 * *      | 2027-01-15T00:00
+          0 0 L 4 *         | 2027-04-30T00:00
+          0 0 L * TUE       | 2027-01-05T00:00
           0 0 13 * TUE      | 2027-01-05T00:00
           0 0 3 * TUE       | 2027-01-03T00:00
           """)
@@ -73,7 +80,12 @@ class UnixCronParserTest {
         "/ * * * *",
         ", * * * *",
         "1,,2 * * * *",
-        "* * L * *",
+        "* * L-1 * *",
+        "* * 1-L * *",
+        "* * L/2 * *",
+        "* * LW * *",
+        "* * * * 5L",
+        "L * * * *",
         "* * ? * *",
         "* * * * 1#2",
         "* * * * MONDAY",
@@ -83,6 +95,17 @@ class UnixCronParserTest {
       })
   void shouldRejectInvalidExpression(String expression) {
     assertThatIllegalArgumentException().isThrownBy(() -> parser.parse(expression).after(NOW));
+  }
+
+  @Test
+  void shouldFindTheLastDayOfEveryMonth() {
+    CronParser.Times times = parser.parse("0 0 L * *");
+    LocalDateTime time = NOW;
+    for (int month = 0; month < 48; month++) {
+      time = times.after(time).orElseThrow();
+      assertThat(time.toLocalDate())
+          .isEqualTo(YearMonth.from(NOW).plusMonths(month).atEndOfMonth());
+    }
   }
 
   /** Compares the bit sets with a plain search. */

@@ -40,6 +40,12 @@ final class JobTexts {
   }
 
   static String rule(Repeat rule) {
+    return rule.getJitterMs() == 0
+        ? times(rule)
+        : times(rule) + ", jitter " + DurationConverter.text(Duration.ofMillis(rule.getJitterMs()));
+  }
+
+  private static String times(Repeat rule) {
     return rule.getCron().isEmpty()
         ? "every " + DurationConverter.text(Duration.ofMillis(rule.getEveryMs()))
         : "at \"%s\" in %s"

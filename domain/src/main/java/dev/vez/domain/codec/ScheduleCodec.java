@@ -11,7 +11,8 @@ final class ScheduleCodec {
 
   static void writeRule(int field, Recurrence rule, FieldWriter out) {
     int start = out.begin(field);
-    out.number(1, rule.everyMillis()).text(2, rule.cron()).text(3, rule.zone()).endElement(start);
+    out.number(1, rule.everyMillis()).text(2, rule.cron()).text(3, rule.zone());
+    out.number(4, rule.jitterMillis()).number(6, rule.offsetMillis()).endElement(start);
   }
 
   static @Nullable Recurrence readRule(int field, FieldReader in) {
@@ -19,7 +20,7 @@ final class ScheduleCodec {
   }
 
   private static Recurrence readRule(FieldReader in) {
-    return new Recurrence(in.number(1), in.text(2), in.text(3));
+    return new Recurrence(in.number(1), in.text(2), in.text(3), in.number(4), in.number(6));
   }
 
   /** Uses the fields from 2 on. */

@@ -30,7 +30,8 @@ public record RunSchedules(QueueId queue, List<Answer> answers, long tenantBytes
    * @param run the message to publish, without a payload: the state machine copies the schedule's
    *     payload. Null if the planned time has not come by the leader's wall clock
    * @param nextMillis for cron: the next planned time, in epoch milliseconds
-   * @param delayMillis for cron: the time until {@code nextMillis}, 1 or greater
+   * @param delayMillis for cron: the time until {@code nextMillis} plus the rule's offset, 1 or
+   *     greater
    */
   public record Answer(
       String uniqueKey,

@@ -7,11 +7,24 @@ package dev.vez.domain.message;
  *     with {@code cron}
  * @param cron five fields as in Unix cron; empty with an interval
  * @param zone the IANA time zone of {@code cron}; empty for UTC
+ * @param jitterMillis the width of the window over which schedules are spread, up to {@link
+ *     #JITTER_MILLIS_MAX}; 0 for none
+ * @param offsetMillis how long after its planned time each run of this schedule starts. The leader
+ *     chooses it below {@code jitterMillis}
  */
-public record Recurrence(long everyMillis, String cron, String zone) {
+public record Recurrence(
+    long everyMillis, String cron, String zone, long jitterMillis, long offsetMillis) {
 
   /** Shortest interval in milliseconds. */
   public static final long EVERY_MILLIS_MIN = 1_000;
+
+  /** Largest jitter in milliseconds: one day. */
+  public static final long JITTER_MILLIS_MAX = 86_400_000;
+
+  /** Creates a rule without jitter. */
+  public Recurrence(long everyMillis, String cron, String zone) {
+    this(everyMillis, cron, zone, 0, 0);
+  }
 
   /** Returns the rule for an interval. */
   public static Recurrence every(long millis) {
@@ -21,5 +34,10 @@ public record Recurrence(long everyMillis, String cron, String zone) {
   /** Whether this is an interval, which follows log time. Cron follows the leader's wall clock. */
   public boolean isInterval() {
     return everyMillis != 0;
+  }
+
+  /** Returns a copy with another jitter, whose offset is yet to be chosen. */
+  public Recurrence withJitter(long millis) {
+    return new Recurrence(everyMillis, cron, zone, millis, 0);
   }
 }

@@ -53,9 +53,9 @@ public sealed interface KeyState {
    * A recurring schedule.
    *
    * @param ttlMillis the time to live of each run, 0 for no limit; -1 for the queue's default
-   * @param dueMicros log time of the next run
-   * @param plannedMillis wall clock of the next run, in epoch milliseconds. For an interval, it is
-   *     only for display
+   * @param dueMicros log time of the next run, including the rule's offset
+   * @param plannedMillis wall clock of the next run without the rule's offset, in epoch
+   *     milliseconds. For an interval, it is only for display
    * @param isPaused whether planned runs are omitted. Their times still advance
    * @param requestedMicros log time at which an extra run was requested that has not started yet; 0
    *     for none
@@ -101,6 +101,21 @@ public sealed interface KeyState {
     /** Returns the log time from which the leader is asked for the next run, planned or extra. */
     public long askMicros() {
       return requestedMicros == 0 ? dueMicros : requestedMicros;
+    }
+
+    /** Returns the wall clock at which the next run starts, in epoch milliseconds. */
+    public long nextRunMillis() {
+      return plannedMillis + rule.offsetMillis();
+    }
+
+    /** Returns the log time of the next run without the rule's offset. */
+    public long plannedMicros() {
+      return dueMicros - rule.offsetMillis() * 1_000;
+    }
+
+    /** Returns a copy whose next run is due the rule's offset after the given time. */
+    public Schedule plannedAt(long logTimeMicros, long wallMillis) {
+      return dueAt(logTimeMicros + rule.offsetMillis() * 1_000, wallMillis);
     }
 
     public Schedule withPaused(boolean newPaused) {

@@ -15,8 +15,11 @@ public final class MachineVersion {
   /** The first version. */
   public static final int FIRST = 1;
 
+  /** Schedules may have jitter, and cron expressions {@code L} for the last day of a month. */
+  public static final int JITTER_AND_LAST_DAY = 2;
+
   /** The newest version that this code supports. */
-  public static final int NEWEST = 1;
+  public static final int NEWEST = JITTER_AND_LAST_DAY;
 
   private MachineVersion() {}
 

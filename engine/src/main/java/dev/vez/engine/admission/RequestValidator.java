@@ -307,10 +307,18 @@ public final class RequestValidator {
     if (rule.isInterval() != rule.cron().isEmpty()) {
       return new InvalidArgument("repeat", "set either every_ms or cron, but not both");
     }
+    if (rule.jitterMillis() > Recurrence.JITTER_MILLIS_MAX) {
+      return exceeded(
+          "repeat.jitter_ms",
+          "milliseconds (one day)",
+          Recurrence.JITTER_MILLIS_MAX,
+          rule.jitterMillis());
+    }
     if (!rule.isInterval()) {
       InvalidArgument problem = size("repeat.cron", rule.cron(), RULE_BYTES_MAX);
       return problem == null ? size("repeat.zone", rule.zone(), RULE_BYTES_MAX) : problem;
     }
+
     if (!rule.zone().isEmpty()) {
       return new InvalidArgument("repeat.zone", "applies only to cron, not to every_ms");
     }

@@ -197,7 +197,7 @@ final class EnqueueHookStage {
     if (problem != null) {
       return problem;
     }
-    switch (times.publication(tenant, requested, requested.recurrence(), nowMillis)) {
+    switch (times.publication(queue.name(), tenant, requested, requested.recurrence(), nowMillis)) {
       case Result.Accepted<Publication>(var resolved) ->
           call.resolveNext(ids.next(), output, resolved, rules, nowMillis);
       case Result.Rejected<Publication>(var reason) -> problem = reason;

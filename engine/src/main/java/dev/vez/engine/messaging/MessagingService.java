@@ -126,7 +126,7 @@ public final class MessagingService implements Messaging, FailureJudge {
     this.scripts = new ScriptRunner(hookOptions, clock, telemetry);
 
     MessageIdGenerator ids = new MessageIdGenerator(clock, random);
-    ScheduleTimes times = new ScheduleTimes(cron);
+    ScheduleTimes times = new ScheduleTimes(cron, group.catalogue()::machineVersion);
     this.enqueueHooks =
         new EnqueueHookStage(hookThreads, scripts, checks, group, ids, times, clock);
     this.rekeys =

@@ -207,11 +207,11 @@ final class ScheduleRunner {
       long nowMillis = clock.wallMillis();
       if (schedule.requestedMicros() == 0
           && !schedule.rule().isInterval()
-          && nowMillis < schedule.plannedMillis()) {
+          && nowMillis < schedule.nextRunMillis()) {
         add(question, null, schedule.plannedMillis(), nowMillis);
         return;
       }
-      switch (times.next(schedule.rule(), nowMillis)) {
+      switch (times.next(schedule.rule(), nowMillis - schedule.rule().offsetMillis())) {
         case Result.Accepted<Long>(var nextMillis) -> {
           NewMessage run = runOf(question, stored, nowMillis);
           if (run != null) {
@@ -273,7 +273,7 @@ final class ScheduleRunner {
               question.schedule().askMicros(),
               run,
               nextMillis,
-              nextMillis - nowMillis));
+              nextMillis + question.schedule().rule().offsetMillis() - nowMillis));
       bytes += 2 * COMMAND_BYTES + 2 * uniqueKey.length();
     }
 

@@ -1,14 +1,19 @@
 package dev.vez.engine.messaging;
 
+import dev.vez.domain.hash.XxHash64;
+import dev.vez.domain.message.Bytes;
 import dev.vez.domain.message.Publication;
 import dev.vez.domain.message.Recurrence;
+import dev.vez.domain.statemachine.MachineVersion;
 import dev.vez.engine.admission.ScopedKey;
 import dev.vez.ports.delivery.PublishOptions;
 import dev.vez.ports.result.Rejection;
 import dev.vez.ports.result.Result;
 import dev.vez.ports.runtime.CronParser;
+import java.nio.charset.StandardCharsets;
 import java.time.DateTimeException;
 import java.time.Instant;
+import java.time.LocalDate;
 import java.time.LocalDateTime;
 import java.time.ZoneId;
 import java.time.ZoneOffset;
@@ -16,6 +21,7 @@ import java.time.temporal.ChronoUnit;
 import java.time.zone.ZoneOffsetTransition;
 import java.time.zone.ZoneRules;
 import java.util.Locale;
+import java.util.function.IntSupplier;
 import java.util.regex.Pattern;
 
 /**
@@ -26,12 +32,18 @@ import java.util.regex.Pattern;
 final class ScheduleTimes {
 
   private static final int FIELDS = 5;
+  private static final int DAY_OF_MONTH = 2;
   private static final Pattern SPACES = Pattern.compile("\\s+");
 
   private final CronParser parser;
+  private final IntSupplier machineVersion;
 
-  ScheduleTimes(CronParser parser) {
+  /**
+   * @param machineVersion the version that the group uses
+   */
+  ScheduleTimes(CronParser parser, IntSupplier machineVersion) {
     this.parser = parser;
+    this.machineVersion = machineVersion;
   }
 
   /**
@@ -39,26 +51,73 @@ final class ScheduleTimes {
    * to its runs instead.
    */
   Result<Publication> publication(
-      String tenant, PublishOptions requested, Recurrence asSent, long nowMillis) {
-    Recurrence rule = normalized(asSent);
-    String name = ScopedKey.of(tenant, requested.uniqueKey());
-    return next(rule, nowMillis)
-        .map(
-            first ->
-                new Publication.Schedule(name, rule, first - nowMillis, requested.ttlMillis()));
-  }
-
-  /** Returns a rule in its canonical form, so that equivalent rules are equal. */
-  private static Recurrence normalized(Recurrence rule) {
-    return new Recurrence(
-        rule.everyMillis(),
-        SPACES.matcher(rule.cron().strip()).replaceAll(" ").toUpperCase(Locale.ROOT),
-        rule.zone().equals("UTC") ? "" : rule.zone());
+      String queue, String tenant, PublishOptions requested, Recurrence asSent, long nowMillis) {
+    String key = ScopedKey.of(tenant, requested.uniqueKey());
+    Recurrence rule = normalized(asSent, offsetMillis(queue, key, asSent.jitterMillis()));
+    Result<Long> first = next(rule, nowMillis);
+    if (first instanceof Result.Rejected<Long>(var reason)) {
+      return Result.rejected(reason);
+    }
+    if (rule.jitterMillis() > 0 && rule.jitterMillis() > periodMillis(rule)) {
+      return invalid(
+          "repeat.jitter_ms",
+          "must be at most the interval between runs (%d milliseconds), but is %d"
+              .formatted(periodMillis(rule), rule.jitterMillis()));
+    }
+    if (!isEnabled(rule)) {
+      return invalid(
+          "repeat",
+          "jitter and L need machine version %d, but the broker still uses %d; upgrade all nodes, and unset upgrade.hold (see docs/operations/upgrade.md)"
+              .formatted(MachineVersion.JITTER_AND_LAST_DAY, machineVersion.getAsInt()));
+    }
+    return first.map(
+        millis -> new Publication.Schedule(key, rule, millis - nowMillis, requested.ttlMillis()));
   }
 
   /**
-   * Returns the first time of a normalized rule after another time, both in epoch milliseconds, or
-   * why the rule is invalid.
+   * Returns the interval of a valid rule. For cron, it is that between the first two runs of a
+   * fixed year, so that it does not depend on the time of the call.
+   */
+  private long periodMillis(Recurrence rule) {
+    if (rule.isInterval()) {
+      return rule.everyMillis();
+    }
+    CronParser.Times times = parser.parse(rule.cron());
+    LocalDateTime first = times.after(LocalDate.EPOCH.atStartOfDay().minusMinutes(1)).orElseThrow();
+    return first.until(times.after(first).orElseThrow(), ChronoUnit.MILLIS);
+  }
+
+  /** Whether every node can store a valid rule, and compute its times if it becomes the leader. */
+  private boolean isEnabled(Recurrence rule) {
+    return machineVersion.getAsInt() >= MachineVersion.JITTER_AND_LAST_DAY
+        || (rule.jitterMillis() == 0
+            && (rule.isInterval() || !rule.cron().split(" ", -1)[DAY_OF_MONTH].contains("L")));
+  }
+
+  /**
+   * Hashes the schedule's identity, like H in Jenkins, so that a deployment does not move its runs.
+   */
+  private static long offsetMillis(String queue, String key, long jitterMillis) {
+    return jitterMillis == 0
+        ? 0
+        : Long.remainderUnsigned(
+            XxHash64.of(Bytes.wrap((queue + "/" + key).getBytes(StandardCharsets.UTF_8))),
+            jitterMillis);
+  }
+
+  /** Returns a rule in its canonical form, so that equivalent rules are equal. */
+  private static Recurrence normalized(Recurrence rule, long offsetMillis) {
+    return new Recurrence(
+        rule.everyMillis(),
+        SPACES.matcher(rule.cron().strip()).replaceAll(" ").toUpperCase(Locale.ROOT),
+        rule.zone().equals("UTC") ? "" : rule.zone(),
+        rule.jitterMillis(),
+        offsetMillis);
+  }
+
+  /**
+   * Returns the first planned time of a normalized rule after another time, both in epoch
+   * milliseconds, or why the rule is invalid.
    */
   Result<Long> next(Recurrence rule, long afterMillis) {
     if (rule.isInterval()) {
@@ -115,7 +174,7 @@ final class ScheduleTimes {
     }
   }
 
-  private static Result<Long> invalid(String field, String problem) {
+  private static <T> Result<T> invalid(String field, String problem) {
     return Result.rejected(new Rejection.InvalidArgument(field, problem));
   }
 }

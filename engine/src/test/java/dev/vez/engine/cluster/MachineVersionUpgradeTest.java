@@ -10,8 +10,8 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /**
- * Only tests know version 2, which has no rules of its own. But the version is part of the state,
- * so replicas that change to it at different entries have different digests.
+ * The version is part of the state, so replicas that change to it at different entries have
+ * different digests.
  */
 class MachineVersionUpgradeTest {
 

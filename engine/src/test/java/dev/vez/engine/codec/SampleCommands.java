@@ -240,6 +240,13 @@ public final class SampleCommands {
                         new MessageId(3, 4), "acme", 1, List.of(), 5, Bytes.wrap(new byte[] {6}))
                     .with(new Publication.Schedule("nightly", Recurrence.every(7_000), 8, 9))),
             10),
+        new PublishMessages(
+            QUEUE,
+            List.of(
+                new NewMessage(MESSAGE, "acme", 1, List.of(), 5, Bytes.EMPTY)
+                    .with(
+                        new Publication.Schedule(
+                            "monthly", new Recurrence(0, "0 2 L * *", "", 7, 6), 8, 9)))),
         new RekeyMessages(
             QUEUE,
             new SweepId(55, 56),

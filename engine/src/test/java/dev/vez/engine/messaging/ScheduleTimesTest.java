@@ -2,22 +2,31 @@ package dev.vez.engine.messaging;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.vez.domain.message.Publication;
 import dev.vez.domain.message.Recurrence;
+import dev.vez.domain.statemachine.MachineVersion;
+import dev.vez.ports.delivery.PublishOptions;
 import dev.vez.ports.result.Result;
 import dev.vez.ports.runtime.FakeCronParser;
 import java.time.Instant;
 import java.time.LocalDateTime;
 import java.time.ZoneId;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** In 2027, Berlin skips 2:00 to 3:00 on March 28, and repeats that hour on October 31. */
 class ScheduleTimesTest {
 
-  private final ScheduleTimes times = new ScheduleTimes(new FakeCronParser());
+  private static final PublishOptions NIGHTLY = new PublishOptions(0, 0, "nightly", 0);
+
+  private final ScheduleTimes times =
+      new ScheduleTimes(new FakeCronParser(), () -> MachineVersion.NEWEST);
 
   @Test
   void shouldRunSkippedTimeOnceAtTheEndOfTheGap() {
@@ -58,6 +67,45 @@ class ScheduleTimesTest {
         assertThat(time.atZone(ZoneId.of(zone)).getDayOfYear()).as(cron).isEqualTo(day);
       }
     }
+  }
+
+  @Test
+  void shouldSpreadTenantsAndQueuesEvenlyOverTheJitter() {
+    Recurrence rule = Recurrence.every(60_000).withJitter(60_000);
+    int[] perSecond = new int[60];
+    for (int i = 0; i < 30_000; i++) {
+      perSecond[(int) offset("reports", "tenant-" + i, rule) / 1_000]++;
+      perSecond[(int) offset("queue-" + i, "acme", rule) / 1_000]++;
+    }
+
+    assertThat(Arrays.stream(perSecond))
+        .allSatisfy(count -> assertThat(count).isBetween(850, 1_150));
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {
+        "0 0 l * * | 0 | false",
+        "0 0 1,L * * | 0 | false",
+        "0 0 1 * * | 1 | false",
+        "0 0 1 JUL * | 0 | true"
+      })
+  void shouldAcceptOnlyOldRulesBeforeTheUpgrade(String cron, long jitter, boolean isAccepted) {
+    ScheduleTimes old =
+        new ScheduleTimes(_ -> time -> Optional.of(time.plusDays(1)), () -> MachineVersion.FIRST);
+
+    Result<Publication> result =
+        old.publication(
+            "reports", "acme", NIGHTLY, new Recurrence(0, cron, "").withJitter(jitter), 0);
+
+    assertThat(result).asString().contains(isAccepted ? "Accepted" : "upgrade all nodes");
+  }
+
+  private long offset(String queue, String tenant, Recurrence rule) {
+    var accepted =
+        (Result.Accepted<Publication>) times.publication(queue, tenant, NIGHTLY, rule, 0);
+    return ((Publication.Schedule) accepted.value()).rule().offsetMillis();
   }
 
   private List<String> inBerlin(String cron, String after) {

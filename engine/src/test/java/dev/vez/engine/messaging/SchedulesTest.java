@@ -93,6 +93,73 @@ class SchedulesTest {
     assertThat(sink.bodies().getLast()).isIn("version 175", "version 180");
   }
 
+  @ParameterizedTest
+  @CsvSource({"60000, '', 60000", "0, * * * * *, 60000"})
+  void shouldDelayEachRunByTheSameOffsetAndKeepItsPlannedTime(
+      long every, String cron, long jitter) {
+    Recurrence rule = new Recurrence(every, cron, "").withJitter(jitter);
+    RecordingSink sink = work();
+    publish("report", rule);
+    long offset = schedule().rule().offsetMillis();
+    assertThat(offset).isBetween(1_000L, jitter - 1);
+
+    for (long millis = 0; millis < 181_000 + offset; millis += 20_000) {
+      advance(20_000);
+      publish("report", rule);
+    }
+
+    assertThat(sink.deliveries())
+        .extracting(run -> plannedMillis(run) % HOUR / 1_000)
+        .containsExactly(60L, 120L, 180L);
+    assertThat(sink.deliveries())
+        .allSatisfy(
+            run ->
+                assertThat(run.leasedAtMillis() - plannedMillis(run))
+                    .isBetween(offset, offset + 100));
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "0, 0 2 * * *, 3600000",
+    "3600000, 0 2 * * *, 0",
+    "3600000, 0 2 * * *, 7200000",
+    "3600000, 0 1 * * *, 3600000"
+  })
+  void shouldNeitherDropNorRepeatARunIfTheRuleChangesWithinTheJitter(
+      long jitter, String newCron, long newJitter) {
+    RecordingSink sink = work();
+    publish("a", new Recurrence(0, "0 2 * * *", "").withJitter(jitter));
+    advance(2 * HOUR + 500);
+    assertThat(sink.deliveries()).hasSize(jitter == 0 ? 1 : 0);
+
+    publish("b", new Recurrence(0, newCron, "").withJitter(newJitter));
+    advance(3 * HOUR);
+
+    assertThat(sink.deliveries())
+        .extracting(SchedulesTest::plannedMillis)
+        .containsExactly(millis("2026-01-01T02:00:00Z"));
+  }
+
+  @Test
+  void shouldRejectJitterAboveTheIntervalOrADay() {
+    assertThat(
+            node.rejected(
+                declare(
+                    scheduled("n", "", new Recurrence(0, "5 * * * *", "").withJitter(HOUR + 1)))))
+        .asString()
+        .contains("jitter_ms", "the interval");
+    assertThat(node.rejected(declare(scheduled("n", "", EVERY_MINUTE.withJitter(60_001)))))
+        .asString()
+        .contains("jitter_ms", "the interval");
+    assertThat(
+            node.rejected(
+                declare(
+                    scheduled(
+                        "n", "", new Recurrence(0, "0 2 * * *", "").withJitter(24 * HOUR + 1)))))
+        .asString()
+        .contains("jitter_ms", "one day");
+  }
+
   @Test
   void shouldTreatOtherSpellingAsTheSameRule() {
     publish("a", new Recurrence(0, "0 2 * * *", ""));
@@ -494,6 +561,10 @@ class SchedulesTest {
 
   private void advance(long millis) {
     node.scheduler.advanceMillis(millis);
+  }
+
+  private static long plannedMillis(Delivery run) {
+    return Objects.requireNonNull(run.message().traits().run()).plannedMillis();
   }
 
   private static long millis(String time) {

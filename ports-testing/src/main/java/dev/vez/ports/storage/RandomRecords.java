@@ -471,7 +471,7 @@ public final class RandomRecords {
       case 3 -> oneOf(List.of(KeyState.Outcome.values()));
       default ->
           new KeyState.Schedule(
-              new Recurrence(natural(), oneOf(TENANTS), oneOf(TENANTS)),
+              new Recurrence(natural(), oneOf(TENANTS), oneOf(TENANTS), natural(), natural()),
               natural() - 1,
               natural(),
               natural(),

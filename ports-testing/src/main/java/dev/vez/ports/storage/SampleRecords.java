@@ -228,6 +228,18 @@ public final class SampleRecords {
                     new KeyState.Schedule.Runs(307, 308, 309),
                     true,
                     310))));
+    records.add(
+        named(
+            queue,
+            "invoice-5",
+            new KeyState.Schedule(
+                new Recurrence(0, "0 2 L * *", "", 312, 311),
+                302,
+                303,
+                304,
+                KeyState.Schedule.Runs.NONE,
+                false,
+                0)));
     return records;
   }
 

@@ -182,6 +182,8 @@ public enum Invariant {
   REPLICAS_AGREE("At the same log index, all nodes have the same entry and the same digest."),
   SNAPSHOT_EQUALS_REPLAY(
       "A state that was installed from a snapshot equals the state that results from the log."),
+  READABLE_BY_OLD_NODES(
+      "The log contains nothing that needs a higher machine version than the group uses."),
   STALE_TERM_HAS_NO_EFFECT("An entry that was proposed for another term changes nothing."),
   REVOKED_KEY_REJECTED(
       "After the revocation of an API key has returned, no node accepts the key, whatever it"

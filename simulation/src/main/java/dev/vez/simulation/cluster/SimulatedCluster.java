@@ -88,13 +88,11 @@ public final class SimulatedCluster {
   }
 
   /**
-   * Nodes that start after all have been started run a future release. Its version has no rules of
-   * its own. But the version is part of the state, so replicas that change to it at different
-   * entries have different digests.
+   * Nodes that start after all have been started run this release, and the others the first one.
    */
   private int newestMachineVersion() {
     return nodes.stream().allMatch(node -> node.incarnation() > 0)
-        ? MachineVersion.NEWEST + 1
+        ? MachineVersion.NEWEST
         : MachineVersion.FIRST;
   }
 

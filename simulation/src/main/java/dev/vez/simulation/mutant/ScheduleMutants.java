@@ -47,6 +47,22 @@ final class ScheduleMutants {
                 "setDelayedFromMicros",
                 code ->
                     code.aload(0).lload(1).putfield(FLOW, "delayedFromMicros", CD_long).return_())),
+        new Mutant(
+                "jitter-before-upgrade",
+                "An upgraded leader accepts jitter while other nodes cannot read it.",
+                "",
+                new PatchedBroker(
+                    ClassPatch.bodyOf(
+                        "dev.vez.engine.messaging.ScheduleTimes",
+                        "isEnabled",
+                        code -> code.iconst_1().ireturn())))
+            .foundBy(Invariant.READABLE_BY_OLD_NODES)
+            .needing(Feature.SCHEDULES, Feature.JITTER),
+        ofSchedules(
+                "new-rule-drops-jittered-run",
+                "A new rule drops the run that only its jitter still delays.",
+                returning(SCHEDULES, "isHeldByJitter", false))
+            .needing(Feature.SCHEDULES, Feature.JITTER),
         ofResults(
             "old-lease-writes-result",
             "A job that was replaced while it ran writes its progress and result under the key.",

@@ -40,7 +40,10 @@ public enum Feature {
   REPAIRS,
 
   /** Tenants that use all kinds of records are erased, next to a tenant that stays. */
-  ERASURES;
+  ERASURES,
+
+  /** Schedules have jitter, which nodes must reject until all of them are upgraded. */
+  JITTER;
 
   private static final int PERCENT = 35;
   private static final int GROUPS_PERCENT = 55;

@@ -172,7 +172,7 @@ final class KeyedJobClient {
     for (String key : DECLARED_KEYS) {
       if (chance().percent(60)) {
         PublishOptions options =
-            PublishOptions.NONE.with(0, chance().any(RULES)).withKey(key, OnConflict.FAIL);
+            PublishOptions.NONE.with(0, drawRule()).withKey(key, OnConflict.FAIL);
         schedules.add(new PublishInput.Message(content(tenant), "", options));
       }
     }
@@ -204,13 +204,20 @@ final class KeyedJobClient {
     long ttlMillis = chance().percent(20) ? chance().skewed(1L, 3_000L) : PublishOptions.UNSET;
     if (scenario.has(Feature.SCHEDULES)
         && chance().percent(scenario.has(Feature.RESULTS) ? 40 : 90)) {
-      return new PublishOptions(PublishOptions.UNSET, ttlMillis, "", 0)
-          .with(0, chance().any(RULES));
+      return new PublishOptions(PublishOptions.UNSET, ttlMillis, "", 0).with(0, drawRule());
     }
     long delayMillis = chance().percent(25) ? chance().skewed(1L, 3_000L) : 0;
     boolean isKept = scenario.has(Feature.RESULTS) && chance().percent(85);
     return new PublishOptions(delayMillis, ttlMillis, "", 0)
         .with(isKept ? chance().between(1L, 8_000L) : 0, null);
+  }
+
+  private Recurrence drawRule() {
+    Recurrence rule = chance().any(RULES);
+    return scenario.has(Feature.JITTER)
+        ? rule.withJitter(
+            chance().any(List.of(0L, 500L, rule.isInterval() ? rule.everyMillis() : 5_000)))
+        : rule;
   }
 
   private MessageContent content(String tenant) {

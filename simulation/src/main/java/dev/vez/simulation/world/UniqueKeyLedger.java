@@ -28,6 +28,7 @@ import dev.vez.domain.record.RecordKey;
 import dev.vez.domain.record.StateRecord;
 import dev.vez.domain.record.Sweep;
 import dev.vez.domain.record.UniqueKeyRecord;
+import dev.vez.domain.statemachine.MachineVersion;
 import dev.vez.ports.storage.RecordImage;
 import dev.vez.simulation.audit.Event.Misstep;
 import dev.vez.simulation.audit.Invariant;
@@ -67,6 +68,7 @@ final class UniqueKeyLedger {
 
   private final Map<QueueId, List<String>> declared = new HashMap<>();
   private long clockOffsetMillis;
+  private int machineVersion;
 
   private final Map<RecordKey, UniqueKeyRecord> names = new HashMap<>();
 
@@ -142,6 +144,7 @@ final class UniqueKeyLedger {
     index = newIndex;
     nowMicros = logTimeMicros;
     missteps.clear();
+    commands.forEach(this::judgeVersion);
     Entry entry = new Entry(published);
     mutations.forEach(entry::write);
     commands.forEach(entry::execute);
@@ -157,6 +160,7 @@ final class UniqueKeyLedger {
   private void put(StateRecord record) {
     switch (record) {
       case UniqueKeyRecord name -> names.put(name.key(), name);
+      case GroupRecord group -> machineVersion = group.machineVersion();
       case PayloadRecord payload -> payloads.add(payload.key());
       case DelayedMessageRecord row when isFollowed(row) -> rows.put(row.key(), row);
       case DelayedMessageRecord row -> messages.put(row.message().id(), row.message());
@@ -172,6 +176,21 @@ final class UniqueKeyLedger {
   /** Whether a row is a schedule or an outcome, which the {@link MessageLedger} leaves out. */
   static boolean isFollowed(DelayedMessageRecord row) {
     return row.kind() == RowKind.SCHEDULE || row.kind() == RowKind.RESULT;
+  }
+
+  /** Simulated nodes share their codecs, so they cannot notice a field that is too new for them. */
+  private void judgeVersion(Executed executed) {
+    if (machineVersion < MachineVersion.JITTER_AND_LAST_DAY
+        && executed.command() instanceof PublishMessages publish) {
+      for (NewMessage message : publish.messages()) {
+        if (message.publication() instanceof Publication.Schedule it
+            && it.rule().jitterMillis() > 0) {
+          misstep(
+              Invariant.READABLE_BY_OLD_NODES,
+              "jitter in machine version " + machineVersion + ": " + it);
+        }
+      }
+    }
   }
 
   private void judgeTimer(FlowRecord flow) {
@@ -276,12 +295,23 @@ final class UniqueKeyLedger {
               ? new Plan(
                   message.id(),
                   rule,
-                  earlier != null && earlier.rule().equals(rule)
-                      ? earlier.dueMicros()
-                      : nowMicros + delayMillis(key, rule, firstDelayMillis) * 1_000,
+                  plannedMicros(key, rule, firstDelayMillis) + rule.offsetMillis() * 1_000,
                   earlier != null && earlier.isPaused(),
                   earlier == null ? 0 : earlier.requestedMicros())
               : null);
+    }
+
+    /** The next run stays if the times are the same, or if only its jitter still delays it. */
+    private long plannedMicros(RecordKey.OfUniqueKey key, Recurrence rule, long firstDelayMillis) {
+      Plan earlier = plans.get(key);
+      if (earlier != null) {
+        long planned = earlier.dueMicros() - earlier.rule().offsetMillis() * 1_000;
+        boolean isDelayed = planned <= nowMicros && planned < earlier.dueMicros();
+        if (isDelayed || earlier.rule().withJitter(0).equals(rule.withJitter(0))) {
+          return planned;
+        }
+      }
+      return nowMicros + delayMillis(key, rule, firstDelayMillis) * 1_000;
     }
 
     /** A new interval counts from the last run, if there was one. */

@@ -55,7 +55,7 @@ public final class LookupCodec {
       case KeyState.Schedule schedule ->
           response
               .setRepeat(repeat(schedule.rule()))
-              .setNextRunMs(schedule.plannedMillis())
+              .setNextRunMs(schedule.nextRunMillis())
               .setLastRunMs(schedule.runs().lastMillis())
               .setSkippedRuns(schedule.runs().skipped())
               .setPaused(schedule.isPaused());
@@ -74,6 +74,7 @@ public final class LookupCodec {
   static Repeat repeat(Recurrence rule) {
     return Repeat.newBuilder()
         .setEveryMs(rule.everyMillis())
+        .setJitterMs(rule.jitterMillis())
         .setCron(rule.cron())
         .setZone(rule.zone())
         .build();

@@ -156,7 +156,7 @@ public final class MaintenanceTypes {
           encoded
               .setState(MessageState.MESSAGE_STATE_RECURRING)
               .setRepeat(LookupCodec.repeat(schedule.rule()))
-              .setNextRunMs(schedule.plannedMillis())
+              .setNextRunMs(schedule.nextRunMillis())
               .setLastRunMs(schedule.runs().lastMillis())
               .setSkippedRuns(schedule.runs().skipped())
               .setSkippedInRow(schedule.runs().skippedInRow())

@@ -126,7 +126,8 @@ public final class PublishCodec {
   }
 
   private static Recurrence recurrence(Repeat repeat) {
-    return new Recurrence(WireTypes.count(repeat.getEveryMs()), repeat.getCron(), repeat.getZone());
+    return new Recurrence(WireTypes.count(repeat.getEveryMs()), repeat.getCron(), repeat.getZone())
+        .withJitter(WireTypes.count(repeat.getJitterMs()));
   }
 
   /**

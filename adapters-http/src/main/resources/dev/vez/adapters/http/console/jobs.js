@@ -40,8 +40,9 @@ export const outcome = (key, status) =>
 export const data = (heading, bytes) => bytes && section(heading, '', h('pre', { tabindex: 0 }, decode(bytes)));
 
 /** For example "every 5m" or "0 2 * * * (Europe/Berlin)". */
-export const ruleOf = ({ everyMs, cron, zone } = {}) =>
-  cron ? `${cron} (${zone ?? 'UTC'})` : `every ${exactDuration(everyMs)}`;
+export const ruleOf = ({ everyMs, cron, zone, jitterMs } = {}) =>
+  (cron ? `${cron} (${zone ?? 'UTC'})` : `every ${exactDuration(everyMs)}`) +
+  (jitterMs > 0 ? `, jitter ${exactDuration(jitterMs)}` : '');
 
 export const runTime = ms => (number(ms) ? time(ms) : undefined);
 

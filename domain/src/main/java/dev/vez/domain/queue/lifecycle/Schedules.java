@@ -56,15 +56,16 @@ public final class Schedules {
   }
 
   /**
-   * Creates or replaces a schedule whose payload is already written. If the rule is unchanged, the
-   * schedule keeps its next run time.
+   * Creates or replaces a schedule whose payload is already written. If the rule is unchanged apart
+   * from its jitter, the schedule keeps the planned time of its next run.
    */
   public void publish(Flow flow, MessageMetadata message, Publication.Schedule publication) {
     Schedule schedule =
         new Schedule(
             publication.rule(),
             publication.ttlMillis(),
-            group.logTimeMicros() + publication.firstDelayMillis() * 1_000,
+            group.logTimeMicros()
+                + (publication.firstDelayMillis() + publication.rule().offsetMillis()) * 1_000,
             message.publishedAtMillis() + publication.firstDelayMillis(),
             Schedule.Runs.NONE,
             /* isPaused= */ false,
@@ -76,8 +77,8 @@ public final class Schedules {
               .with(earlier.runs())
               .withPaused(earlier.isPaused())
               .requestedAt(earlier.requestedMicros());
-      if (hasSameRule(earlier, publication.rule())) {
-        schedule = schedule.dueAt(earlier.dueMicros(), earlier.plannedMillis());
+      if (hasSameRule(earlier, publication.rule()) || isHeldByJitter(earlier)) {
+        schedule = schedule.plannedAt(earlier.plannedMicros(), earlier.plannedMillis());
       } else if (publication.rule().isInterval() && earlier.runs().lastMillis() > 0) {
         schedule = afterLastRun(schedule);
       }
@@ -91,14 +92,19 @@ public final class Schedules {
   }
 
   private static boolean hasSameRule(Schedule earlier, Recurrence rule) {
-    return earlier.rule().equals(rule);
+    return earlier.rule().withJitter(0).equals(rule.withJitter(0));
+  }
+
+  /** Whether the next run would have started by now without jitter. A new rule must not drop it. */
+  private boolean isHeldByJitter(Schedule schedule) {
+    return schedule.rule().offsetMillis() > 0 && schedule.plannedMicros() <= group.logTimeMicros();
   }
 
   /** Counts a new interval from the last run. If that time has passed, the schedule is due now. */
   private Schedule afterLastRun(Schedule schedule) {
     long every = schedule.rule().everyMillis();
     long millis = Math.clamp(schedule.runs().lastMillis() + every - group.wallMillis(), 0L, every);
-    return schedule.dueAt(group.logTimeMicros() + millis * 1_000, group.wallMillis() + millis);
+    return schedule.plannedAt(group.logTimeMicros() + millis * 1_000, group.wallMillis() + millis);
   }
 
   /** Whether a queue already has this schedule, with the same rule and content. */
@@ -296,7 +302,8 @@ public final class Schedules {
     long every = schedule.rule().everyMillis();
     long millis = ((now - schedule.dueMicros()) / (every * 1_000) + 1) * every;
     long dueMicros = schedule.dueMicros() + millis * 1_000;
-    return schedule.dueAt(dueMicros, group.wallMillisAt(dueMicros));
+    return schedule.dueAt(
+        dueMicros, group.wallMillisAt(dueMicros) - schedule.rule().offsetMillis());
   }
 
   private void put(

@@ -117,7 +117,9 @@ final class StallRules {
       return new Stall(Stall.Kind.OVERDUE_SCHEDULE, key.tenant(), key.uniqueKey(), 0, lateMillis);
     }
     KeyState.Schedule.Runs runs = schedule.runs();
-    long millis = Math.max(0, group.wallMillisAt(nowMicros) - runs.lastMillis());
+    long millis =
+        Math.max(
+            0, group.wallMillisAt(nowMicros) - runs.lastMillis() - schedule.rule().offsetMillis());
     return runs.skippedInRow() >= (millis < GRACE_MILLIS ? MANY_SKIPS : 2)
             && group
                 .reader
