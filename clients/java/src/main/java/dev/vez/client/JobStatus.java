@@ -130,6 +130,11 @@ public final class JobStatus {
     return fields.getRepeat().getZone();
   }
 
+  /** Returns the {@linkplain Message#jitter jitter} of a schedule; zero if it has none. */
+  public Duration jitter() {
+    return Duration.ofMillis(fields.getRepeat().getJitterMs());
+  }
+
   /** Returns the planned time of a schedule's next run. */
   public Optional<Instant> nextRun() {
     return Optional.of(fields.getNextRunMs()).filter(ms -> ms > 0).map(Instant::ofEpochMilli);

@@ -259,6 +259,19 @@ public final class Message {
   }
 
   /**
+   * Delays each run of a schedule by a fixed offset below this duration, so that many schedules are
+   * not due at once. At most a day, and at most the interval of {@link #every}; zero for none.
+   */
+  public Message jitter(Duration jitter) {
+    Arguments.upTo("jitter", jitter, Duration.ofDays(1), "a day");
+    if (jitter.isZero() && !fields.hasRepeat()) {
+      return this;
+    }
+    Repeat.Builder repeat = fields.getRepeat().toBuilder().setJitterMs(Arguments.millis(jitter));
+    return with(fields.toBuilder().setRepeat(repeat));
+  }
+
+  /**
    * Validates the message, and returns its row for the outbox, with the current trace. {@link
    * VezClient#outboxRow} also applies a client's codec and headers.
    *
@@ -278,6 +291,7 @@ public final class Message {
   }
 
   private Message schedule(Repeat.Builder repeat) {
+    repeat.setJitterMs(fields.getRepeat().getJitterMs());
     return with(
         fields.toBuilder().setRepeat(repeat).setKeepMs(hasDefaultKeep() ? 0 : fields.getKeepMs()));
   }
@@ -307,6 +321,7 @@ public final class Message {
 
   /** Returns the message as it is sent, except for the delay until {@link #deliveryTime}. */
   NewMessage encode(JsonCodec codec) {
+    checkJitter();
     boolean needsKey =
         fields.getUniqueKey().isEmpty() && (fields.getKeepMs() > 0 || fields.hasRepeat() || handle);
     if (json == null && !needsKey) {
@@ -381,6 +396,17 @@ public final class Message {
     checkSize("headers", "entries", encoded.getHeadersCount(), HEADERS_MAX);
     checkSize("limits", "entries", encoded.getLimitsCount(), LIMITS_MAX);
     return encoded.toBuilder();
+  }
+
+  private void checkJitter() {
+    Repeat repeat = fields.getRepeat();
+    if (repeat.getJitterMs() > repeat.getEveryMs() && repeat.getCron().isEmpty()) {
+      throw new IllegalArgumentException(
+          repeat.getEveryMs() == 0
+              ? "jitter is only for a schedule. Add cron or every"
+              : "jitter must be at most the interval, but is "
+                  + Duration.ofMillis(repeat.getJitterMs()));
+    }
   }
 
   private void checkOnConflict() {
