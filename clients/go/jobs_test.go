@@ -24,6 +24,10 @@ func TestInvalidOptionsOfJobsNameTheirField(t *testing.T) {
 		"OnConflict(Skip) is not":   {vez.UniqueKey("n"), vez.OnConflict(vez.Skip), vez.Every(time.Hour)},
 		"MaxDelay requires":         {vez.UniqueKey("n"), vez.MaxDelay(time.Hour)},
 		"UniqueKey is required":     {vez.Every(time.Hour)},
+		"Jitter is only":            {vez.Jitter(time.Hour)},
+		"Jitter must be 0":          {vez.Jitter(60)},
+		"Jitter must be at most a":  {vez.Jitter(25 * time.Hour)},
+		"Jitter must be at most":    {vez.UniqueKey("n"), vez.Every(time.Minute), vez.Jitter(time.Hour)},
 		"Lane must":                 {vez.Lane(strings.Repeat("x", 129))},
 		"BatchTimeout is only":      {vez.BatchTimeout(time.Hour)},
 	} {
@@ -174,4 +178,18 @@ func TestOnlyDifferentTenantsShareAUniqueKeyOrAnIdempotencyKey(t *testing.T) {
 	_, err := broker.Client.PublishAll(background, messages, vez.UniqueKey("row"))
 	must(t, err)
 	awaitDepth(t, queue, 2)
+}
+
+func TestPublishedAndDeclaredSchedulesHaveJitter(t *testing.T) {
+	ctx, queue, client, jitter := context.Background(), newQueue(t), newClient(t, vez.Options{}), vez.Jitter(time.Hour)
+	_, err := client.Publish(ctx, vez.NewMessage(queue, "x", vez.UniqueKey("published"), jitter, vez.Cron("0 9 L * *", "")))
+	declared := vez.NewMessage(queue, "x", vez.UniqueKey("declared"), vez.Every(time.Hour), jitter)
+	if err := errors.Join(err, client.DeclareSchedules(ctx, queue, []vez.Message{declared})); err != nil {
+		t.Fatal(err)
+	}
+	for _, key := range []string{"published", "declared"} {
+		if status, err := client.Lookup(ctx, vez.Key{Queue: queue, UniqueKey: key}, 0); err != nil || status.Jitter != time.Hour {
+			t.Errorf("Expected a jitter of an hour for %s, but got %v, %v", key, status.Jitter, err)
+		}
+	}
 }

@@ -40,6 +40,7 @@ func NewMessage(queue string, payload any, options ...Option) Message {
 // draft is a message whose options are being applied.
 type draft struct {
 	*proto.NewMessage
+	jitterMs uint64 // Separate from Repeat, because Jitter may precede Cron or Every.
 }
 
 func (m Message) draft() (*draft, error) {
@@ -51,6 +52,9 @@ func (m Message) draft() (*draft, error) {
 		if err := option.apply(encoded); err != nil {
 			return nil, err
 		}
+	}
+	if encoded.Repeat != nil {
+		encoded.Repeat.JitterMs = encoded.jitterMs
 	}
 	if m.jobType != "" && encoded.Type != m.jobType {
 		return nil, invalid("Type cannot change the job type %s. Use NewMessage", m.jobType)
@@ -92,6 +96,10 @@ func (m *draft) check() error {
 		return invalid("MaxDelay requires UniqueKey and OnConflict(Replace)")
 	case m.Repeat != nil && m.OnConflict == proto.OnConflict_ON_CONFLICT_SKIP:
 		return invalid("OnConflict(Skip) is not allowed for a schedule, which always updates the existing one")
+	case m.jitterMs > 0 && m.Repeat == nil:
+		return invalid("Jitter is only for a schedule. Add Cron or Every")
+	case m.Repeat.GetEveryMs() > 0 && m.jitterMs > m.Repeat.EveryMs:
+		return invalid("Jitter must be at most the interval, but is %s", durationOf(m.jitterMs))
 	}
 	return nil
 }

@@ -169,6 +169,17 @@ func Cron(expression, zone string) Option {
 	}}
 }
 
+// Jitter delays each run of a schedule by a fixed offset below this duration, so that many schedules are not due at once.
+// It is at most a day, and at most the interval between runs; 0 means none.
+func Jitter(jitter time.Duration) Option {
+	return Option{func(m *draft) error {
+		if m.jitterMs = millis(jitter); jitter > 24*time.Hour {
+			return invalid("Jitter must be at most a day, but is %s", jitter)
+		}
+		return firstError(checkDuration("Jitter", jitter), checkUnit("Jitter", jitter))
+	}}
+}
+
 // BatchTimeout is for the follow-up of a batch, which becomes a dead letter if the batch has not ended after this time. It is
 // at least a second, and 7 days by default.
 func BatchTimeout(timeout time.Duration) Option {

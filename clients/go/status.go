@@ -61,7 +61,7 @@ type Status struct {
 	IsClosed bool
 
 	// These fields describe a schedule. LastRun is zero before the first run.
-	Every            time.Duration
+	Every, Jitter    time.Duration
 	Cron, Zone       string
 	NextRun, LastRun time.Time
 	SkippedRuns      int
@@ -113,6 +113,7 @@ func statusOf(response *proto.LookupResponse) Status {
 		Counts:      countsOf(response.Counts),
 		IsClosed:    response.Closed,
 		Every:       durationOf(response.Repeat.GetEveryMs()),
+		Jitter:      durationOf(response.Repeat.GetJitterMs()),
 		Cron:        response.Repeat.GetCron(),
 		Zone:        response.Repeat.GetZone(),
 		NextRun:     timeOf(response.NextRunMs),

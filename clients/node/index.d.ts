@@ -95,6 +95,12 @@ export interface MessageOptions {
 
   /** The time zone of `cron`, such as `Europe/Berlin`; UTC by default. */
   zone?: string;
+
+  /**
+   * Delays each run of a schedule by a fixed offset below this duration, so that many schedules are not due at once.
+   * At most a day, and at most the interval between runs.
+   */
+  jitterMs?: number;
 }
 
 export interface BatchOptions {
@@ -169,6 +175,7 @@ export interface Status<Result = unknown, Progress = unknown> {
   everyMs?: number;
   cron?: string;
   zone?: string;
+  jitterMs?: number;
   nextRun?: Date;
   lastRun?: Date;
   skippedRuns: number;

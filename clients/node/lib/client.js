@@ -88,6 +88,7 @@ const statusOf = (response) => ({
   everyMs: response.repeat?.everyMs || undefined,
   cron: response.repeat?.cron || undefined,
   zone: response.repeat?.zone || undefined,
+  jitterMs: response.repeat?.jitterMs || undefined,
   nextRun: response.nextRunMs ? new Date(response.nextRunMs) : undefined,
   lastRun: response.lastRunMs ? new Date(response.lastRunMs) : undefined,
   skippedRuns: response.skippedRuns,

@@ -12,6 +12,7 @@ const { DURATION_MS_MAX, USED_MAX, fail, identifier, isBinary, json, number, opt
 // Limits of the broker.
 const WEEK_MS = 604_800_000;
 const HEADERS_MAX = 128;
+const JITTER_MS_MAX = 86_400_000;
 const LIMITS_MAX = 16;
 
 const NewMessage = root.lookupType('vez.v1.NewMessage');
@@ -81,6 +82,7 @@ const OPTIONS = {
   everyMs: undefined,
   cron: undefined,
   zone: undefined,
+  jitterMs: 0,
 };
 
 /** Returns undefined unless the message is a schedule. */
@@ -92,6 +94,16 @@ const repeat = ({ everyMs, cron, zone }) => {
     fail('a schedule', 'either everyMs, or cron with an optional zone', { everyMs, cron, zone });
   }
   return { cron: identifier('cron', cron, 1_024), zone: optional('zone', zone) };
+};
+
+const withJitter = (rule, jitterMs) => {
+  if (jitterMs === 0) {
+    return rule;
+  }
+  if (!rule) {
+    throw new TypeError('jitterMs is only for a schedule. Add cron or everyMs');
+  }
+  return { ...rule, jitterMs: number('jitterMs', jitterMs, 0, Math.min(rule.everyMs ?? Infinity, JITTER_MS_MAX)) };
 };
 
 /** The broker checks these too, but for `job.then` only after the work is done, and never in a unit test. */
@@ -138,7 +150,7 @@ const fieldsOf = (payload, given) => {
     maxDelayMs: number('maxDelayMs', given.maxDelayMs, 0, DURATION_MS_MAX),
     lane: given.lane === undefined || given.lane === '' ? given.lane : identifier('lane', given.lane),
     keepMs: number('keepMs', given.keepMs, 0, WEEK_MS) || undefined,
-    repeat: repeat(given),
+    repeat: withJitter(repeat(given), given.jitterMs),
   };
   if (fields.onConflict < 0) {
     fail('onConflict', "'fail', 'skip' or 'replace'", given.onConflict);

@@ -229,3 +229,26 @@ it('warns if run() has no consumer', async (t) => {
   const child = program(t, 'await new Client().run()');
   await until(() => child.log.includes('run() was called before consume()'));
 });
+
+describe('jitter', () => {
+  it('reaches published and declared schedules', async (t) => {
+    const [client, queue, jitterMs] = [clientOf(t), await createQueue(), 1_800_000];
+    await client.publish(queue, 'x', { uniqueKey: 'published', cron: '0 9 L * *', jitterMs });
+    await client.declareSchedules(queue, [
+      new Message(queue, 'x', { uniqueKey: 'declared', everyMs: jitterMs, jitterMs }),
+    ]);
+    for (const key of ['published', 'declared']) {
+      assert.equal((await client.lookup(queue, key)).jitterMs, jitterMs);
+    }
+  });
+
+  it('requires a schedule, and is at most a day and at most the interval', () => {
+    for (const options of [
+      { jitterMs: 1_000 },
+      { everyMs: 1_000, jitterMs: 1_001 },
+      { cron: '0 9 * * *', jitterMs: 86_400_001 },
+    ]) {
+      assert.throws(() => createJob(new Message('q', 'x', { uniqueKey: 'n', ...options })), /jitterMs (is only|must)/);
+    }
+  });
+});

@@ -316,7 +316,8 @@ def test_progress_lane_and_uuid_tenant(tasks):
 
 def test_keys_schedules_and_cancellation(tasks):
     first, second = (tasks(add, idempotency_key="request").enqueue(1, 1) for _ in range(2))
-    schedule = tasks(add, unique_key="-7-nightly", cron="0 2 29 2 *").enqueue(1, 1, tenant="acme")
+    schedule = tasks(add, unique_key="-7-nightly", cron="0 2 29 2 *", jitter=60).enqueue(1, 1, tenant="acme")
+    assert default_task_backend.client.lookup(tasks.queue, "-7-nightly", tenant="acme").jitter.total_seconds() == 60
     assert [second.cancel(), add.get_result(schedule.id).cancel()] == ["CANCELLED"] * 2
     assert (add.get_result(first.id).status, tasks.drain()) == (TaskResultStatus.FAILED, 0)
     with pytest.raises(TypeError, match="lain"):

@@ -23,6 +23,9 @@ from vez import _publisher, testing
         ({"every": 60}, "unique_key"),
         ({"every": 60, "cron": "* * * * *", "unique_key": "n"}, "every, cron and zone"),
         ({"zone": "UTC", "unique_key": "n"}, "every, cron and zone"),
+        ({"jitter": 60}, "jitter"),
+        ({"every": 60, "jitter": 61, "unique_key": "n"}, "jitter"),
+        ({"cron": "0 9 * * *", "jitter": 86_401, "unique_key": "n"}, "jitter"),
         ({"handle": True, "idempotency_key": "k"}, "unique_key"),
         ({"on_conflict": "skip"}, "unique_key"),
         ({"max_delay": 5, "unique_key": "n"}, "max_delay"),
@@ -307,3 +310,10 @@ def test_member_times_out_without_holding_up_other_tenants(broker, client, queue
             producer.publish(queue, "x", tenant="zenith")
     assert (raised.value.reason, client.lookup(batch).state) == ("TENANT_BACKLOG_FULL", "CANCELLING")
     assert broker.temporary.drain(queue, lambda job: None) == 1
+
+
+def test_published_and_declared_schedules_have_jitter(client, queue):
+    client.publish(queue, "x", unique_key="published", cron="0 9 L * *", jitter=1_800)
+    client.declare_schedules(queue, [vez.Message(queue, "x", unique_key="declared", every=1_800, jitter=1_800)])
+    for key in ("published", "declared"):
+        assert client.lookup(queue, key).jitter.total_seconds() == 1_800

@@ -19,6 +19,7 @@ NAME_BYTES_MAX = 128
 AMOUNT_MAX = 1_000_000_000
 _HEADERS_MAX = 128
 _LIMITS_MAX = 16
+_JITTER_MS_MAX = 86_400_000
 _KEEP_MAX = timedelta(days=7)
 
 BATCH_TIMEOUT = timedelta(days=7)
@@ -54,6 +55,7 @@ class MessageOptions(TypedDict, total=False):
     every: float | timedelta | None
     cron: str | None
     zone: str | None
+    jitter: float | timedelta | None
 
 
 class Message:
@@ -90,6 +92,8 @@ class Message:
         every: makes the message a schedule with this interval, at least a second. A schedule needs a unique key.
         cron: makes it a schedule with a cron expression of five fields.
         zone: the time zone of `cron`, such as "Europe/Berlin"; UTC by default.
+        jitter: delays each run of a schedule by a fixed offset below this duration, so that many schedules are not
+            due at once. At most a day, and at most the interval between runs.
     """
 
     __slots__ = ("_at", "_fields", "_handle", "_headers", "_inherited", "_queue")
@@ -116,6 +120,7 @@ class Message:
         every: float | timedelta | None = None,
         cron: str | None = None,
         zone: str | None = None,
+        jitter: float | timedelta | None = None,
         **unknown: NoReturn,
     ) -> None:
         if habits := unknown.keys() & _HABITS:
@@ -158,6 +163,8 @@ class Message:
             self._fields["keep_ms"] = _arguments.millis("keep", keep)
         if (every, cron, zone) != (None, None, None):
             self._fields["repeat"] = _repeat(every, cron, zone)
+        if jitter is not None:
+            _set_jitter(self._fields.get("repeat"), jitter)
         if at is not None:
             if delay is not None:
                 raise ValueError("at and delay cannot be combined")
@@ -317,6 +324,17 @@ def from_json(encoded: bytes) -> Any:
         return json.loads(encoded)
     except (ValueError, RecursionError):
         return encoded or None
+
+
+def _set_jitter(repeat: service_pb2.Repeat | None, jitter: object) -> None:
+    millis = _arguments.millis("jitter", jitter)
+    if not millis:
+        return
+    if repeat is None:
+        raise ValueError("jitter is only for a schedule. Add cron or every")
+    if millis > _JITTER_MS_MAX or 0 < repeat.every_ms < millis:
+        raise ValueError(f"jitter must be at most a day (86400 seconds) and at most the interval, but is {jitter!r}")
+    repeat.jitter_ms = millis
 
 
 def _repeat(every: object, cron: object, zone: object) -> service_pb2.Repeat:

@@ -43,7 +43,7 @@ class Status:
         result: what the handler has returned; None unless the state is "SUCCEEDED".
         error: the error of the last failed attempt; empty for none.
         counts, is_closed: for the follow-up of a batch.
-        every, cron, zone, next_run, last_run, skipped_runs, is_paused: for a schedule.
+        every, cron, zone, jitter, next_run, last_run, skipped_runs, is_paused: for a schedule.
     """
 
     state: str
@@ -62,6 +62,7 @@ class Status:
     last_run: datetime | None
     skipped_runs: int
     is_paused: bool
+    jitter: timedelta | None = None
 
 
 def counts_of(source: service_pb2.Delivery | service_pb2.LookupResponse) -> Counts | None:
@@ -103,6 +104,7 @@ def _convert(response: service_pb2.LookupResponse) -> Status:
         last_run=time_of(response.last_run_ms),
         skipped_runs=response.skipped_runs,
         is_paused=response.paused,
+        jitter=timedelta(milliseconds=response.repeat.jitter_ms) or None,
     )
 
 

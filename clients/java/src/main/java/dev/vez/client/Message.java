@@ -260,7 +260,7 @@ public final class Message {
 
   /**
    * Delays each run of a schedule by a fixed offset below this duration, so that many schedules are
-   * not due at once. At most a day, and at most the interval of {@link #every}; zero for none.
+   * not due at once. At most a day, and at most the interval between runs; zero for none.
    */
   public Message jitter(Duration jitter) {
     Arguments.upTo("jitter", jitter, Duration.ofDays(1), "a day");
