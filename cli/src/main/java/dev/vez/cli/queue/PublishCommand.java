@@ -163,6 +163,14 @@ public final class PublishCommand extends BrokerCommand {
   private @Nullable String zone;
 
   @Option(
+      names = "--jitter",
+      paramLabel = "DURATION",
+      converter = DurationConverter.class,
+      description =
+          "Delay each run of the schedule by a fixed offset below this duration, such as 10m.")
+  private @Nullable Duration jitter;
+
+  @Option(
       names = "--keep",
       paramLabel = "DURATION",
       converter = DurationConverter.class,
@@ -199,6 +207,9 @@ public final class PublishCommand extends BrokerCommand {
     }
     if (every != null && cron != null) {
       throw usageError("--every cannot be combined with --cron");
+    }
+    if (jitter != null && every == null && cron == null) {
+      throw usageError("--jitter requires --every or --cron");
     }
     if (zone != null && cron == null) {
       throw usageError("--zone requires --cron");
@@ -262,6 +273,9 @@ public final class PublishCommand extends BrokerCommand {
     }
     if (cron != null) {
       message = message.cron(cron, zoneId());
+    }
+    if (jitter != null) {
+      message = message.jitter(jitter);
     }
     if (keep != null) {
       message = message.keep(keep);
