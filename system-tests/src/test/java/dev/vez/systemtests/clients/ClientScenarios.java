@@ -17,7 +17,10 @@ import dev.vez.client.TlsOptions;
 import dev.vez.ports.runtime.Conditions;
 import dev.vez.protos.fila.v1.CreateApiKeyResponse;
 import dev.vez.systemtests.harness.ApiKeys;
+import dev.vez.systemtests.harness.BrokerProcess;
+import dev.vez.systemtests.harness.BrokerSpec;
 import dev.vez.systemtests.harness.NewQueue;
+import dev.vez.systemtests.harness.Release;
 import dev.vez.systemtests.harness.TestClient;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -31,6 +34,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
@@ -73,6 +77,11 @@ abstract class ClientScenarios {
   private final Map<String, TestClient> roots = new LinkedHashMap<>();
 
   abstract List<Language> languages();
+
+  /** The build whose clients are tested. */
+  Release clients() {
+    return Release.CURRENT;
+  }
 
   /** Starts the brokers. Returns their ports. */
   abstract List<Integer> startBrokers();
@@ -117,13 +126,29 @@ abstract class ClientScenarios {
     return VezServer.start(
         TestConfig.with(
             folder.resolve(name),
-            Stream.concat(
-                    Stream.of(
-                        "tls.cert_file=" + folder.resolve("broker.pem"),
-                        "tls.key_file=" + folder.resolve("broker.key"),
-                        "auth.bootstrap_apikey=" + ROOT),
-                    Stream.of(settings))
-                .toArray(String[]::new)));
+            Stream.concat(security(), Stream.of(settings)).toArray(String[]::new)));
+  }
+
+  /** Like {@link #startBroker}, in a process of its own. */
+  final BrokerProcess startProcess(Release release) {
+    BrokerProcess broker =
+        BrokerProcess.start(
+            BrokerSpec.in(folder)
+                .with(release)
+                .withJvmFlags("-Xmx256m")
+                .withSettings(
+                    security()
+                        .map(each -> each.split("=", 2))
+                        .collect(Collectors.toMap(each -> each[0], each -> "'" + each[1] + "'"))));
+    broker.awaitPort(Duration.ofMinutes(2));
+    return broker;
+  }
+
+  private Stream<String> security() {
+    return Stream.of(
+        "tls.cert_file=" + folder.resolve("broker.pem"),
+        "tls.key_file=" + folder.resolve("broker.key"),
+        "auth.bootstrap_apikey=" + ROOT);
   }
 
   @ParameterizedTest
@@ -317,11 +342,13 @@ abstract class ClientScenarios {
       throws IOException, InterruptedException {
     language.assumeAvailable();
     if (!commands.containsKey(language)) {
-      commands.put(language, language.prepare(folder));
+      commands.put(language, language.prepare(clients(), folder));
     }
     return new ClientDriver(
         commands.get(language),
         Map.of(
+            "PYTHONPATH",
+            clients().sources().resolve("clients/python").toString(),
             "VEZ_ADDR",
             addresses,
             "VEZ_API_KEY",

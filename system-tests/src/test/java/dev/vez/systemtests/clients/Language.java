@@ -3,6 +3,8 @@ package dev.vez.systemtests.clients;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.vez.systemtests.harness.Programs;
+import dev.vez.systemtests.harness.Release;
+import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -14,7 +16,7 @@ import java.util.function.BooleanSupplier;
 enum Language {
   JAVA("a JDK", () -> true) {
     @Override
-    List<String> prepare(Path folder) {
+    List<String> prepare(Release release, Path folder) {
       return List.of(
           Path.of(System.getProperty("java.home"), "bin", "java").toString(),
           "--enable-native-access=ALL-UNNAMED",
@@ -23,7 +25,10 @@ enum Language {
           "-XX:+UseSerialGC",
           "-Xmx128m",
           "-cp",
-          System.getProperty("surefire.test.class.path", System.getProperty("java.class.path")),
+          release.classPath()
+              + File.pathSeparator
+              + System.getProperty(
+                  "surefire.test.class.path", System.getProperty("java.class.path")),
           JavaDriver.class.getName());
     }
   },
@@ -31,21 +36,23 @@ enum Language {
       "python3 with grpcio and pydantic",
       () -> Programs.hasPythonModule("grpc") && Programs.hasPythonModule("pydantic")) {
     @Override
-    List<String> prepare(Path folder) {
-      return List.of("python3", CLIENTS.resolve("conformance/driver.py").toString());
+    List<String> prepare(Release release, Path folder) {
+      return List.of(
+          "python3", release.sources().resolve("clients/conformance/driver.py").toString());
     }
   },
   NODE(
       "'npm install' in clients/node",
       () -> Files.exists(Path.of("../clients/node/node_modules"))) {
     @Override
-    List<String> prepare(Path folder) {
-      return List.of("node", CLIENTS.resolve("conformance/driver.mjs").toString());
+    List<String> prepare(Release release, Path folder) {
+      return List.of(
+          "node", release.sources().resolve("clients/conformance/driver.mjs").toString());
     }
   },
   GO("go", () -> Programs.isInstalled("go")) {
     @Override
-    List<String> prepare(Path folder) throws IOException, InterruptedException {
+    List<String> prepare(Release release, Path folder) throws IOException, InterruptedException {
       String driver = folder.resolve("driver").toAbsolutePath().toString();
       // Built within the client's module, whose go.mod names the oldest supported gRPC.
       Process build =
@@ -57,7 +64,7 @@ enum Language {
                   "-o",
                   driver,
                   "../conformance/driver/main.go")
-              .directory(CLIENTS.resolve("go").toFile())
+              .directory(release.sources().resolve("clients/go").toFile())
               .redirectErrorStream(true)
               .start();
       List<String> output = build.inputReader().lines().toList();
@@ -94,10 +101,17 @@ enum Language {
     assumeTrue(isAvailable(), "requires " + requirement + ", and this language in vez.languages");
   }
 
+  /** Prepares the driver of the current release. */
+  List<String> prepare(Path folder) throws IOException, InterruptedException {
+    return prepare(Release.CURRENT, folder);
+  }
+
   /**
    * Builds the driver if necessary, and returns the command that starts it.
    *
+   * @param release whose client the driver uses
    * @param folder an existing folder for build results
    */
-  abstract List<String> prepare(Path folder) throws IOException, InterruptedException;
+  abstract List<String> prepare(Release release, Path folder)
+      throws IOException, InterruptedException;
 }

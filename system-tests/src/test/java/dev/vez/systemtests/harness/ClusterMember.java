@@ -27,8 +27,8 @@ public final class ClusterMember {
 
   private final int node;
   private final FaultyNetwork network;
-  private final BrokerSpec spec;
   private final List<String> peers;
+  private BrokerSpec spec;
   private @Nullable BrokerProcess process;
 
   /**
@@ -67,6 +67,11 @@ public final class ClusterMember {
       throw new IllegalStateException("Node " + node + " is down");
     }
     return current;
+  }
+
+  /** Chooses the build for later starts. */
+  public void install(Release release) {
+    spec = spec.with(release);
   }
 
   /** Starts a process without waiting until it accepts calls. */

@@ -84,16 +84,14 @@ public final class Programs {
    * @param isInCluster nodes of a cluster need many more classes
    */
   public static List<String> vez(boolean isInCluster, List<String> jvmFlags) {
-    List<String> command = new ArrayList<>();
-    command.add(JAVA_HOME.resolve("bin/java").toString());
-    command.add("--enable-native-access=ALL-UNNAMED");
-    command.add("--sun-misc-unsafe-memory-access=allow");
-    command.add("-XX:-UsePerfData");
-    // Most processes end before C2 would pay.
-    command.add("-XX:TieredStopAtLevel=1");
+    return vez(Release.CURRENT, isInCluster, jvmFlags);
+  }
+
+  private static List<String> vez(Release release, boolean isInCluster, List<String> jvmFlags) {
+    List<String> command = new ArrayList<>(java());
     // The first process that stops stores the loaded classes, with which all later ones start.
     command.add("-XX:+AutoCreateSharedArchive");
-    Path archive = Path.of("target", isInCluster ? "node.jsa" : "standalone.jsa");
+    Path archive = Path.of("target", release + (isInCluster ? "-node.jsa" : "-standalone.jsa"));
     if (archive.toFile().length() < ARCHIVE_BYTES_MIN) {
       archive.toFile().delete();
     }
@@ -102,9 +100,20 @@ public final class Programs {
     command.add("-Xlog:aot*=off");
     command.addAll(jvmFlags);
     command.add("-cp");
-    command.add(application());
+    command.add(release.classPath());
     command.add(DemoNode.class.getName());
     return command;
+  }
+
+  /** Returns the start of a command that runs a JVM. */
+  static List<String> java() {
+    return List.of(
+        JAVA_HOME.resolve("bin/java").toString(),
+        "--enable-native-access=ALL-UNNAMED",
+        "--sun-misc-unsafe-memory-access=allow",
+        "-XX:-UsePerfData",
+        // Most processes end before C2 would pay.
+        "-XX:TieredStopAtLevel=1");
   }
 
   /** Returns the command for a broker process. */
@@ -114,7 +123,8 @@ public final class Programs {
     flags.add("-XX:+ExplicitGCInvokesConcurrent");
     flags.add("-XX:ErrorFile=" + spec.folder().resolve("hs_err_%p.txt"));
     flags.addAll(spec.jvmFlags());
-    List<String> command = vez(spec.settings().containsKey("cluster.enabled"), flags);
+    List<String> command =
+        vez(spec.release(), spec.settings().containsKey("cluster.enabled"), flags);
     command.add("server");
     command.add("--config");
     command.add(config.toString());
@@ -155,7 +165,7 @@ public final class Programs {
     }
   }
 
-  private static String application() {
+  static String application() {
     try {
       Path code =
           Path.of(DemoNode.class.getProtectionDomain().getCodeSource().getLocation().toURI());
