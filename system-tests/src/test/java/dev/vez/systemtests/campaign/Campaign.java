@@ -96,6 +96,14 @@ final class Campaign implements AutoCloseable {
     return figures;
   }
 
+  /**
+   * Turns each fault that kills all nodes into a power failure, which also discards their unsynced
+   * writes. Call this before {@link #begin}.
+   */
+  void enablePowerFailures() {
+    cluster.members().forEach(ClusterMember::mountDisk);
+  }
+
   /** Starts the nodes and forms the cluster. */
   void begin() {
     for (ClusterMember member : cluster.members()) {

@@ -19,6 +19,8 @@ import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.opentest4j.TestAbortedException;
 
 /**
  * Faults in nodes and their network never lose accepted messages, bring back settled ones or make
@@ -79,6 +81,23 @@ class CampaignIT {
     runBriefly(Rotation.choose(ROTATION.subList(0, 3)), /* hasGroups= */ true, Fault.OF_GROUPS);
   }
 
+  /** All nodes lose their unsynced writes while groups are moved, created and deleted. */
+  @ParameterizedTest
+  @ValueSource(strings = {"jraft", "ratis"})
+  @Tag("soak")
+  void shouldSurvivePowerFailuresWhileGroupsChange(String consensus) {
+    campaign(
+        "campaign-power-" + consensus,
+        consensus,
+        /* hasGroups= */ true,
+        Pace.QUICK,
+        Fault.OF_GROUPS,
+        campaign -> {
+          campaign.enablePowerFailures();
+          runUntilJudged(campaign, Clients.JAVA, Fault.OF_GROUPS.size());
+        });
+  }
+
   private static void runBriefly(Variant variant, boolean hasGroups, List<Fault> faults) {
     campaign(
         (hasGroups ? "campaign-groups-" : "campaign-") + variant.consensus(),
@@ -86,12 +105,15 @@ class CampaignIT {
         hasGroups,
         Pace.QUICK,
         faults,
-        campaign -> {
-          campaign.run(variant.clients(), faults.size());
-          for (int i = 0; i < UNJUDGED_ROUNDS_MAX && !campaign.figures().isAllJudged(); i++) {
-            campaign.run(variant.clients(), 1);
-          }
-        });
+        campaign -> runUntilJudged(campaign, variant.clients(), faults.size()));
+  }
+
+  private static void runUntilJudged(Campaign campaign, Clients clients, int faults) {
+    campaign.begin();
+    campaign.run(clients, faults);
+    for (int i = 0; i < UNJUDGED_ROUNDS_MAX && !campaign.figures().isAllJudged(); i++) {
+      campaign.run(clients, 1);
+    }
   }
 
   @ParameterizedTest
@@ -121,6 +143,7 @@ class CampaignIT {
         Pace.FULL,
         all,
         campaign -> {
+          campaign.begin();
           do {
             campaign.run(clients, all.size() / 2);
             System.out.println(campaign.figures());
@@ -138,13 +161,14 @@ class CampaignIT {
     System.out.println(name + ": -Dvez.campaign.seed=" + SEED);
     try (WorkFolder folder = WorkFolder.named(name);
         Campaign campaign = new Campaign(folder.path(), consensus, hasGroups, pace, SEED, faults)) {
-      campaign.begin();
       rounds.accept(campaign);
       CampaignFigures figures = campaign.figures();
       System.out.println(name + ": " + figures);
       assertThat(figures.faults()).containsAll(faults);
       assertThat(figures.isAllJudged()).as("judged %s", figures.judged()).isTrue();
       folder.passed();
+    } catch (TestAbortedException skipped) {
+      throw skipped;
     } catch (AssertionError | RuntimeException failure) {
       throw new AssertionError(
           "%s failed with -Dvez.campaign.seed=%d; logs and history are in %s: %s"

@@ -137,6 +137,12 @@ final class Nemesis {
     for (ClusterMember member : shuffled()) {
       kill(member);
     }
+    for (ClusterMember member : cluster.members()) {
+      if (member.canLosePower()) {
+        recorder.fault("node " + member.node() + " loses its unsynced writes");
+        member.losePower();
+      }
+    }
     elapse(0, 500);
     for (ClusterMember member : shuffled()) {
       start(member);

@@ -12,6 +12,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -29,6 +30,7 @@ public final class ClusterMember {
   private final FaultyNetwork network;
   private final List<String> peers;
   private BrokerSpec spec;
+  private @Nullable LoopDisk disk;
   private @Nullable BrokerProcess process;
 
   /**
@@ -53,6 +55,26 @@ public final class ClusterMember {
   /** The data folder. */
   public Path dataFolder() {
     return spec.dataFolder();
+  }
+
+  /**
+   * Puts the data folder on a disk that can {@linkplain #losePower lose power}. Call this before
+   * the first start. Aborts the test if the system cannot mount such a disk.
+   */
+  public void mountDisk() {
+    Path root = spec.folder().resolve("disk");
+    disk = new LoopDisk(root);
+    spec = new BrokerSpec(spec.folder(), root.resolve("data"), spec.jvmFlags(), spec.settings());
+  }
+
+  /** Whether {@link #mountDisk} was called. */
+  public boolean canLosePower() {
+    return disk != null;
+  }
+
+  /** Discards the unsynced writes of the node, which must not be running. */
+  public void losePower() {
+    Objects.requireNonNull(disk).losePower();
   }
 
   /** Whether the node is running. */
@@ -145,6 +167,16 @@ public final class ClusterMember {
       }
     } catch (IOException e) {
       throw new UncheckedIOException("Cannot wipe node " + node, e);
+    }
+  }
+
+  /** Kills the node if it is running, and unmounts its disk. */
+  void close() {
+    if (process != null) {
+      process.close();
+    }
+    if (disk != null) {
+      disk.close();
     }
   }
 

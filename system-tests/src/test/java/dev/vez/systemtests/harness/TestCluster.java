@@ -165,11 +165,7 @@ public final class TestCluster implements AutoCloseable {
   /** Kills all running nodes. */
   @Override
   public void close() {
-    for (ClusterMember member : members) {
-      if (member.isUp()) {
-        member.process().close();
-      }
-    }
+    members.forEach(ClusterMember::close);
     network.close();
   }
 }
