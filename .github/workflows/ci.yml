@@ -34,6 +34,10 @@ jobs:
       - uses: actions/checkout@v5
         with:
           persist-credentials: false
+          # tools/baseline builds an earlier commit.
+          fetch-depth: 0
+      # In a container, the checkout belongs to another user.
+      - run: git config --global --add safe.directory "$PWD"
       - uses: actions/setup-java@v5
         with:
           distribution: temurin
@@ -53,7 +57,6 @@ jobs:
       - if: inputs.release
         name: Set the address
         run: |
-          git config --global --add safe.directory "$PWD"
           tools/release address "$GITHUB_SERVER_URL/$GITHUB_REPOSITORY"
           # Otherwise, "vez --version" would call the commit dirty.
           git diff --name-only -z | git update-index --assume-unchanged -z --stdin
