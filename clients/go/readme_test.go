@@ -56,6 +56,9 @@ func TestSamplesOfTheReadme(t *testing.T) {
 	} {
 		must(t, os.WriteFile(filepath.Join(folder, name), []byte(source), 0o600))
 	}
+	// The clone stands in for the published module.
+	readme = regexp.MustCompile(`(?m)^    go get (\S+)$`).
+		ReplaceAll(readme, []byte("    go mod edit -replace $1=../vez/clients/go\n    go mod tidy"))
 	install := regexp.MustCompile(`(?m)^    go mod .*`).FindAllString(string(readme), -1)
 	for _, line := range slices.Concat([]string{"go mod init reports"}, install, []string{"go build -o example", "go test"}) {
 		command := exec.Command("go", strings.Fields(line)[1:]...)

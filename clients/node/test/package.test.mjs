@@ -35,7 +35,12 @@ describe('the installed package', () => {
         cwd: project,
         env: { ...env, npm_config_audit: 'false', npm_config_prefer_offline: 'true' },
       });
-    await shell(readme.match(/^ {4}npm .*/gm).join(' && '));
+    // This source tree and $VEZ stand in for published packages.
+    const commands = readme
+      .match(/^ {4}npm .*/gm)
+      .filter((command) => !command.endsWith(' vez-server'))
+      .map((command) => command.replace(/ vez-client$/, ' "./$(npm pack --silent ../vez/clients/node)"'));
+    await shell(commands.join(' && '));
     rmSync(join(folder, 'vez'));
     await shell('npm install');
   });

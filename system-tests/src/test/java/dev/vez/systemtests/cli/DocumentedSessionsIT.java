@@ -55,11 +55,6 @@ final class DocumentedSessionsIT {
           Map.entry("README.md", Map.of("./vez demo", "DemoIT runs it")),
           Map.entry(FIRST_QUEUE, Map.of("./vez server", STARTED)),
           Map.entry(
-              "docs/getting-started/installation.md",
-              Map.of(
-                  "pip install \"$PACKAGES\"/vez_server-*.whl",
-                  "needs the packages, see dist/check")),
-          Map.entry(
               "docs/reference/cli.md",
               Map.of(
                   "vez context add staging --addr https://staging.example.com:5555 --ca ca.pem"
