@@ -111,8 +111,9 @@ final class WorkerFaultsTest {
         List.<Exception>of(
                 new RetryAfter(Duration.ofSeconds(-1)),
                 new Snooze(Duration.ofDays(8)),
-                new Pause(Duration.ofSeconds(2), "api"),
-                new ExecutionException(new Permanent("bad request")))
+                new ExecutionException(new Permanent("bad request")),
+                // Last, because a pause releases prefetched messages, which this broker then drops.
+                new Pause(Duration.ofSeconds(2), "api"))
             .iterator();
     subscribe(
         ConsumeOptions.DEFAULT,
@@ -126,14 +127,14 @@ final class WorkerFaultsTest {
     assertThat(nacks().get(0).getRetryAfter().getDelayMs()).isZero();
     assertThat(nacks().get(1).getSnooze().getDelayMs()).isEqualTo(Duration.ofDays(7).toMillis());
     assertThat(warnings.containing("maximum of 7 days")).hasSize(1);
-    assertThat(nacks().get(2).getPause().getDurationMs()).isEqualTo(2_000);
-    assertThat(nacks().get(2).getPause().getLimit()).isEqualTo("api");
-    assertThat(nacks().get(3).hasPermanent()).isTrue();
-    assertThat(nacks().get(3).getError()).isEqualTo("bad request");
+    assertThat(nacks().get(2).hasPermanent()).isTrue();
+    assertThat(nacks().get(2).getError()).isEqualTo("bad request");
+    assertThat(nacks().get(3).getPause().getDurationMs()).isEqualTo(2_000);
+    assertThat(nacks().get(3).getPause().getLimit()).isEqualTo("api");
     assertThat(warnings.containing("the handler failed"))
         .satisfiesExactly(
             line -> assertThat(line).contains("id-of-a"),
-            line -> assertThat(line).contains("id-of-d", "bad request"));
+            line -> assertThat(line).contains("id-of-c", "bad request"));
   }
 
   @Test

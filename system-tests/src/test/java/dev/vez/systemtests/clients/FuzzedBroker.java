@@ -39,8 +39,10 @@ import java.io.InputStream;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Instant;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Deque;
 import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
@@ -234,7 +236,6 @@ final class FuzzedBroker implements AutoCloseable {
     private Fault fault;
     private Supplier<Stream<Delivery>> jobs;
     private @Nullable Subscription latest;
-    private @Nullable String healedPayload;
     private int streams;
     private int requests;
     private int deliveries;
@@ -254,7 +255,6 @@ final class FuzzedBroker implements AutoCloseable {
     void heal(String payload) {
       synchronized (FuzzedBroker.this) {
         fault = Fault.NONE;
-        healedPayload = payload;
         jobs = () -> Stream.of(delivery(payload, Map.of()));
         if (latest != null) {
           latest.pending = jobs.get().iterator();
@@ -267,6 +267,11 @@ final class FuzzedBroker implements AutoCloseable {
   private final class Subscription {
 
     private final Exchange exchange;
+
+    /** The messages that were delivered without a fault, by lease ID. */
+    private final Map<ByteString, Delivery> leases = new HashMap<>();
+
+    private final Deque<Delivery> released = new ArrayDeque<>();
     private @Nullable Queue subscribed;
     private Iterator<Delivery> pending = Collections.emptyIterator();
     private long credit;
@@ -295,10 +300,7 @@ final class FuzzedBroker implements AutoCloseable {
                 settle.getAcksList().stream(), settle.getDoneList().stream().map(Done::getLeaseId))
             .forEach(lease -> queue.acks.add(payloadOf(lease)));
         settle.getNacksList().forEach(nack -> queue.nacks.put(payloadOf(nack.getLeaseId()), nack));
-        if (settle.getReleasesList().stream()
-            .anyMatch(lease -> payloadOf(lease).equals(queue.healedPayload))) {
-          pending = queue.jobs.get().iterator(); // It was prefetched while all handlers were busy.
-        }
+        settle.getReleasesList().forEach(this::release);
         int count =
             settle.getAcksCount()
                 + settle.getNacksCount()
@@ -313,9 +315,28 @@ final class FuzzedBroker implements AutoCloseable {
       respond(queue, response);
     }
 
+    /**
+     * Offers a message again, as a real broker does: clients release prefetched messages after a
+     * pause or a long wait. Faulty deliveries are dropped, or a client could release them forever.
+     */
+    private void release(ByteString lease) {
+      Delivery earlier = leases.remove(lease);
+      if (earlier != null) {
+        released.add(
+            delivery(payloadOf(lease), Map.of()).toBuilder()
+                .setMessage(earlier.getMessage())
+                .build());
+      }
+    }
+
     void respond(Queue queue, SubscribeResponse.Builder response) {
-      while (exchange.deliveries() + response.getDeliveriesCount() < credit && pending.hasNext()) {
-        response.addDeliveries(pending.next());
+      while (exchange.deliveries() + response.getDeliveriesCount() < credit
+          && (!released.isEmpty() || pending.hasNext())) {
+        Delivery next = released.isEmpty() ? pending.next() : released.removeFirst();
+        if (queue.fault.equals(Fault.NONE)) {
+          leases.put(next.getLeaseId(), next);
+        }
+        response.addDeliveries(next);
       }
       if (!exchange.isOver() && response.getDeliveriesCount() + response.getSettledCount() > 0) {
         queue.deliveries += response.getDeliveriesCount();

@@ -180,7 +180,7 @@ final class FuzzedBrokerIT {
         ClientDriver driver = start(language, broker)) {
       Map<String, Nack> nacks = broker.queue("q", Fault.NONE, jobs::stream).nacks;
       driver.consume("q", CONCURRENCY);
-      Conditions.await(() -> nacks.size() == jobs.size());
+      Conditions.await("a nack for each job from " + language, () -> nacks.size() == jobs.size());
 
       Function<String, Nack> nack = name -> nacks.getOrDefault(name, Nack.getDefaultInstance());
       valid.forEach(
