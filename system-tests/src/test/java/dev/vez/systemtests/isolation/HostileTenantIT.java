@@ -74,7 +74,7 @@ class HostileTenantIT {
   private static final String ELSEWHERE = "elsewhere";
   private static final int BACKLOG = 100;
   private static final int RECORDS = 10_000;
-  private static final int HANDLERS = 4;
+  private static final int CONCURRENCY = 4;
   private static final long HOUR_MILLIS = 3_600_000;
   private static final ByteString LARGE = ByteString.copyFrom(new byte[32 << 10]);
   private static final Duration PATIENCE = Duration.ofMinutes(2);
@@ -241,7 +241,7 @@ class HostileTenantIT {
             bytes.merge(queues.get(payload.queue()), (long) payload.payload().size(), Long::sum);
           });
     }
-    long messagesMax = 3 * BACKLOG + HANDLERS;
+    long messagesMax = 3 * BACKLOG + CONCURRENCY;
     assertBetween(messages, BACKLOG, messagesMax);
     assertBetween(outcomes, RECORDS, RECORDS + messagesMax);
     assertBetween(keys, RECORDS, RECORDS + messagesMax);
@@ -256,8 +256,10 @@ class HostileTenantIT {
   }
 
   private static Consumer startQueue(VezClient root, String queue) {
-    root.declareQueue(queue, Settings.of().perTenant(Limits.of().backlog(BACKLOG)));
-    return root.consume(queue, HANDLERS, HostileTenantIT::handle);
+    // The number of handlers does not bound a tenant's leases, because workers prefetch.
+    Limits limits = Limits.of().backlog(BACKLOG).concurrency(CONCURRENCY);
+    root.declareQueue(queue, Settings.of().perTenant(limits));
+    return root.consume(queue, CONCURRENCY, HostileTenantIT::handle);
   }
 
   private static void handle(Job job) {
