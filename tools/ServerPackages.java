@@ -97,11 +97,7 @@ record ServerPackages(Packages packages, Platform platform) {
       }
     }
     Distribution.linkRuntime(home.resolve("java"), "zip-0");
-    // Unlike a start-up cache, an archive of the JDK's own classes does not depend on file times.
-    for (String kind : List.of("client", "server")) {
-      Packages.execute(
-          home + "/java/bin/java", "@" + home + "/lib/" + kind + ".options", "-Xshare:dump");
-    }
+    new ClassArchives(home).create();
     return home;
   }
 

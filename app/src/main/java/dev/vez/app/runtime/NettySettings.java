@@ -3,7 +3,7 @@ package dev.vez.app.runtime;
 /** System properties that Netty reads when it is first used. */
 public final class NettySettings {
 
-  private static final String LEAK_DETECTION = "io.grpc.netty.shaded.io.netty.leakDetection.level";
+  private static final String PREFIX = "io.grpc.netty.shaded.io.netty.";
 
   private NettySettings() {}
 
@@ -14,8 +14,8 @@ public final class NettySettings {
   public static void apply() {
     // Leak detection records a stack trace for one buffer in 128. It only helps authors of Netty
     // handlers.
-    if (System.getProperty(LEAK_DETECTION) == null) {
-      System.setProperty(LEAK_DETECTION, "disabled");
-    }
+    System.getProperties().putIfAbsent(PREFIX + "leakDetection.level", "disabled");
+    // Netty's allocator events would load the flight recorder during the first call.
+    System.getProperties().putIfAbsent(PREFIX + "jfr.enabled", "false");
   }
 }
