@@ -142,6 +142,7 @@ record Packages(Path root, Path target, String version, String time) {
         target.resolve("vez.rb"),
         Files.readString(root.resolve("dist/src/main/homebrew/vez.rb"))
             .replace("@URL@", url + "/" + archive)
+            .replace("@VERSION@", version)
             .replace("@SHA256@", hash(target.resolve(archive), "SHA-256")));
   }
 

@@ -2,6 +2,7 @@ class Vez < Formula
   desc "Message broker that shares queues fairly between tenants"
   homepage "https://example.com/vez"
   url "@URL@"
+  version "@VERSION@"
   sha256 "@SHA256@"
   license "Apache-2.0"
 
