@@ -6,7 +6,7 @@
 
   <groupId>dev.vez</groupId>
   <artifactId>vez</artifactId>
-  <version>0.1.0-SNAPSHOT</version>
+  <version>1.0.0-rc.1</version>
   <packaging>pom</packaging>
 
   <name>Vez</name>

@@ -7,7 +7,7 @@
   <parent>
     <groupId>dev.vez</groupId>
     <artifactId>vez</artifactId>
-    <version>0.1.0-SNAPSHOT</version>
+    <version>1.0.0-rc.1</version>
   </parent>
 
   <artifactId>vez-ports-testing</artifactId>

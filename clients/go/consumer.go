@@ -35,7 +35,7 @@ const (
 
 	concurrencyMax = 100_000
 
-	clientVersion = "vez-go/0.1.0"
+	clientVersion = "vez-go/1.0.0-rc.1"
 
 	// A request is full with this many bytes of settlements. With one more, it is still small enough for any broker.
 	// A larger ack is sent alone.

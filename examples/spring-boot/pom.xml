@@ -15,7 +15,7 @@
     <dependency>
       <groupId>dev.vez</groupId>
       <artifactId>vez-spring-boot-starter</artifactId>
-      <version>0.1.0-SNAPSHOT</version>
+      <version>1.0.0-rc.1</version>
     </dependency>
     <dependency>
       <groupId>org.springframework.boot</groupId>

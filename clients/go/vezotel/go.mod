@@ -3,7 +3,7 @@ module example.com/vez/vezotel
 go 1.22.0
 
 require (
-	example.com/vez v0.1.0
+	example.com/vez v1.0.0-rc.1
 	go.opentelemetry.io/otel v1.35.0
 	go.opentelemetry.io/otel/metric v1.35.0
 	go.opentelemetry.io/otel/trace v1.35.0

@@ -28,7 +28,7 @@ from ._runners import Done, Runner
 
 _LOG = logging.getLogger("vez")
 
-_CLIENT = "vez-python/0.1.0"
+_CLIENT = "vez-python/1.0.0-rc.1"
 
 # Codes with which a subscription ends if a retry cannot succeed.
 _FINAL = REJECTED | {"INVALID_ARGUMENT", "FAILED_PRECONDITION"}

@@ -4,8 +4,8 @@ module example.com/vez/internal/sdktest
 go 1.22.0
 
 require (
-	example.com/vez v0.1.0
-	example.com/vez/vezotel v0.1.0
+	example.com/vez v1.0.0-rc.1
+	example.com/vez/vezotel v1.0.0-rc.1
 	github.com/getsentry/sentry-go v0.35.3
 	go.opentelemetry.io/otel v1.35.0
 	go.opentelemetry.io/otel/sdk v1.35.0

@@ -76,7 +76,7 @@ public final class VezClient implements Publisher, AutoCloseable {
 
   private static final long CLOSE_WAIT_SECONDS = 2;
 
-  private static final String VERSION = "vez-java/0.1.0";
+  private static final String VERSION = "vez-java/1.0.0-rc.1";
 
   /** The broker waits at most this long for a job to end. */
   private static final long WAIT_NANOS_MAX = TimeUnit.SECONDS.toNanos(20);
