@@ -2307,7 +2307,7 @@ export type Repeat = {
    */
   everyMs: number;
   /**
-   * Five fields as in Unix cron: minute, hour, day of month, month, day of week. The day of month `L` is the last one.
+   * Five fields as in Unix cron: minute, hour, day of month, month, day of week. `L` means the last day of the month.
    */
   cron: string;
   /**
@@ -2316,7 +2316,7 @@ export type Repeat = {
   zone: string;
   /**
    * Spreads schedules over this many milliseconds: each run starts after its planned time by an offset below this
-   * value, which is fixed for the schedule. At most one day, and at most `every_ms`.
+   * value, which is fixed for the schedule. At most one day, and at most the interval between runs.
    */
   jitterMs: number;
 };

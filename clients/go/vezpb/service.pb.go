@@ -1081,12 +1081,12 @@ type Repeat struct {
 
 	// The interval in milliseconds, from 1,000 to ten years. The first run is one interval from now.
 	EveryMs uint64 `protobuf:"varint,1,opt,name=every_ms,json=everyMs,proto3" json:"every_ms,omitempty"`
-	// Five fields as in Unix cron: minute, hour, day of month, month, day of week. The day of month `L` is the last one.
+	// Five fields as in Unix cron: minute, hour, day of month, month, day of week. `L` means the last day of the month.
 	Cron string `protobuf:"bytes,2,opt,name=cron,proto3" json:"cron,omitempty"`
 	// With `cron`: an IANA time zone such as `Europe/Berlin`; empty for UTC.
 	Zone string `protobuf:"bytes,3,opt,name=zone,proto3" json:"zone,omitempty"`
 	// Spreads schedules over this many milliseconds: each run starts after its planned time by an offset below this
-	// value, which is fixed for the schedule. At most one day, and at most `every_ms`.
+	// value, which is fixed for the schedule. At most one day, and at most the interval between runs.
 	JitterMs uint64 `protobuf:"varint,4,opt,name=jitter_ms,json=jitterMs,proto3" json:"jitter_ms,omitempty"`
 }
 
