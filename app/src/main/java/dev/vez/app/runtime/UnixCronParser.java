@@ -50,6 +50,10 @@ public final class UnixCronParser implements CronParser {
   private static long days(String field) {
     long bits = 0;
     for (String part : field.split(",", -1)) {
+      if (part.length() > 1 && part.contains("L")) {
+        throw new IllegalArgumentException(
+            "\"" + part + "\" is not supported; L must stand alone, or in a list such as 15,L");
+      }
       bits |= part.equals("L") ? LAST_DAY : DAY.parse(part);
     }
     return bits;

@@ -305,7 +305,7 @@ public final class RequestValidator {
       return new InvalidArgument("repeat", "cannot be combined with batch or batch_timeout_ms");
     }
     if (rule.isInterval() != rule.cron().isEmpty()) {
-      return new InvalidArgument("repeat", "set either every_ms or cron, but not both");
+      return new InvalidArgument("repeat", "set exactly one of every_ms and cron");
     }
     if (rule.jitterMillis() > Recurrence.JITTER_MILLIS_MAX) {
       return exceeded(

@@ -35,6 +35,9 @@ final class ScheduleTimes {
   private static final int DAY_OF_MONTH = 2;
   private static final Pattern SPACES = Pattern.compile("\\s+");
 
+  /** Covers the minutes of an hour, or the hours of a day, and bounds the cost of a request. */
+  private static final int INTERVALS_MAX = 64;
+
   private final CronParser parser;
   private final IntSupplier machineVersion;
 
@@ -61,7 +64,7 @@ final class ScheduleTimes {
     if (rule.jitterMillis() > 0 && rule.jitterMillis() > periodMillis(rule)) {
       return invalid(
           "repeat.jitter_ms",
-          "must be at most the interval between runs (%d milliseconds), but is %d"
+          "must be at most the interval between any two runs (%d milliseconds), but is %d"
               .formatted(periodMillis(rule), rule.jitterMillis()));
     }
     if (!isEnabled(rule)) {
@@ -75,8 +78,8 @@ final class ScheduleTimes {
   }
 
   /**
-   * Returns the interval of a valid rule. For cron, it is that between the first two runs of a
-   * fixed year, so that it does not depend on the time of the call.
+   * Returns the shortest interval of a valid rule. For cron, it looks at the first runs after a
+   * fixed date, so that the result does not depend on the time of the call.
    */
   private long periodMillis(Recurrence rule) {
     if (rule.isInterval()) {
@@ -84,7 +87,15 @@ final class ScheduleTimes {
     }
     CronParser.Times times = parser.parse(rule.cron());
     LocalDateTime first = times.after(LocalDate.EPOCH.atStartOfDay().minusMinutes(1)).orElseThrow();
-    return first.until(times.after(first).orElseThrow(), ChronoUnit.MILLIS);
+    LocalDateTime end = first.plusDays(1);
+    LocalDateTime time = first;
+    long shortest = Long.MAX_VALUE;
+    for (int i = 0; i < INTERVALS_MAX && time.isBefore(end); i++) {
+      LocalDateTime next = times.after(time).orElseThrow();
+      shortest = Math.min(shortest, time.until(next, ChronoUnit.MILLIS));
+      time = next;
+    }
+    return shortest;
   }
 
   /** Whether every node can store a valid rule, and compute its times if it becomes the leader. */

@@ -102,6 +102,27 @@ class ScheduleTimesTest {
     assertThat(result).asString().contains(isAccepted ? "Accepted" : "upgrade all nodes");
   }
 
+  @Test
+  void shouldLimitJitterToTheShortestInterval() {
+
+    ScheduleTimes uneven =
+        new ScheduleTimes(
+            _ ->
+                time ->
+                    Optional.of(
+                        time.getMinute() < 50
+                            ? time.withMinute(50)
+                            : time.plusHours(1).withMinute(0)),
+            () -> MachineVersion.NEWEST);
+    Recurrence rule = new Recurrence(0, "0,50 * * * *", "");
+
+    assertThat(uneven.publication("q", "acme", NIGHTLY, rule.withJitter(600_000), 0))
+        .isInstanceOf(Result.Accepted.class);
+    assertThat(uneven.publication("q", "acme", NIGHTLY, rule.withJitter(600_001), 0))
+        .asString()
+        .contains("600000 milliseconds");
+  }
+
   private long offset(String queue, String tenant, Recurrence rule) {
     var accepted =
         (Result.Accepted<Publication>) times.publication(queue, tenant, NIGHTLY, rule, 0);
