@@ -197,7 +197,7 @@ class Client:
     def publish_all(self, messages: Iterable[Message]) -> list[Published]:
         """Publishes messages to any queues, and waits until all are durable, within one timeout.
 
-        Reads all messages first. So nothing is published if one of them is invalid, or if the iterable raises an error.
+        Reads all messages first. So nothing is published if one fails the client's checks, or if the iterable raises.
 
         Raises the VezError of the first message that was not accepted. The others may have been accepted. To learn the
         outcome of each, or to publish more messages than fit into memory, use `send`.

@@ -33,6 +33,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * This node's replica of one Raft group, and the services for that group's queues. In a cluster,
@@ -42,6 +44,8 @@ import org.jspecify.annotations.Nullable;
  * <p>It owns no threads. Everything runs on the executors and timers that it is given.
  */
 public final class Engine {
+
+  private static final Logger LOG = LoggerFactory.getLogger(Engine.class);
 
   private static final long HOLD_CHECK_NANOS = TimeUnit.SECONDS.toNanos(1);
 
@@ -278,6 +282,7 @@ public final class Engine {
     switch (current) {
       case GroupStatus.Leading _ -> {
         if (node.isStandalone() && id().isDefault()) {
+          warnIfUpgradeIsHeld();
           upgradeStandalone();
         }
         openOnceReady();
@@ -294,6 +299,17 @@ public final class Engine {
       case GroupStatus.Starting(), GroupStatus.LeaderUnknown(), GroupStatus.Stopped() -> {}
     }
     node.onStatus().accept(id(), current);
+  }
+
+  /** A standalone broker has no cluster status that would show this. */
+  private void warnIfUpgradeIsHeld() {
+    int used = group.catalogue().machineVersion();
+    if (used < options.newestMachineVersion() && group.catalogue().config().isUpgradeHeld()) {
+      LOG.warn(
+          "The upgrade from machine version {} to {} is held: a rollback is possible, and new features are disabled. To finalize it, run: vez config set upgrade.hold false",
+          used,
+          options.newestMachineVersion());
+    }
   }
 
   /** This node is the only replica, so only the operator can hold an upgrade back. */

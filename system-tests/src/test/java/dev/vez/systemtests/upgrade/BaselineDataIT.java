@@ -72,6 +72,7 @@ final class BaselineDataIT {
         TestClient client = connect(broker)) {
       fill(broker);
       QUEUES.forEach(queue -> UpgradeAssertions.assertNewFeaturesRejected(client.vez(), queue));
+      assertThat(broker.output()).contains("is held: a rollback is possible");
       backUp(CURRENT, broker, "backup");
     }
 
