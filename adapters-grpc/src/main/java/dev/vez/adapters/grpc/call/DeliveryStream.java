@@ -277,8 +277,7 @@ abstract class DeliveryStream<Q, A> extends StreamCall<Q, A> implements Delivery
     return refusal == null
             && consumed != null
             && !caller.permissions().allows(Grant.Kind.CONSUME, consumed)
-        ? new Rejection.PermissionDenied(
-            "this API key no longer has consume permission for the queue")
+        ? new Rejection.PermissionDenied("this API key has no consume permission for the queue")
         : refusal;
   }
 
