@@ -40,6 +40,9 @@ final class CommandLineDocumentTest {
   /** A word of a command; blanks between single quotes belong to it. */
   private static final Pattern WORD = Pattern.compile("(?:'[^']*'|\\S)+");
 
+  /** Shared, because building it takes far longer than parsing a command. */
+  private static final CommandLine VEZ = VezCommand.commandLine();
+
   @Test
   void shouldListEveryCommand() throws IOException {
     List<String> documented =
@@ -63,12 +66,8 @@ final class CommandLineDocumentTest {
         .allSatisfy(
             command -> {
               try {
-                VezCommand.commandLine()
-                    .parseArgs(
-                        WORD.matcher(command)
-                            .results()
-                            .map(MatchResult::group)
-                            .toArray(String[]::new));
+                VEZ.parseArgs(
+                    WORD.matcher(command).results().map(MatchResult::group).toArray(String[]::new));
               } catch (CommandLine.UnmatchedArgumentException e) {
                 fail(e.getMessage(), e);
               } catch (CommandLine.ParameterException _) {
