@@ -267,7 +267,10 @@ final class ExamplesIT {
       for (String line = output.readLine(); line != null; line = output.readLine()) {
         lines.add(line.strip());
         if (line.equals("started one")) {
+          // Otherwise, the worker could finish all jobs during the TLS handshake of the ack.
+          run("kill", "-STOP", Long.toString(working.pid()));
           ack(sent.replaceFirst("(?s).*published one (\\S+).*", "$1"));
+          run("kill", "-CONT", Long.toString(working.pid()));
         } else if (line.equals("started two")) {
           working.toHandle().destroy();
         }
