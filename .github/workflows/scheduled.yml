@@ -13,7 +13,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        steps: [install soak, fuzz]
+        steps: [install soak, install launcher clients, fuzz]
     uses: ./.github/workflows/ci.yml
     with:
       steps: ${{ matrix.steps }}

@@ -11,11 +11,13 @@ import java.net.URISyntaxException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 
 /** Builds the command line of a broker process, and runs small tools. */
@@ -91,7 +93,11 @@ public final class Programs {
     List<String> command = new ArrayList<>(java());
     // The first process that stops stores the loaded classes, with which all later ones start.
     command.add("-XX:+AutoCreateSharedArchive");
-    Path archive = Path.of("target", release + (isInCluster ? "-node.jsa" : "-standalone.jsa"));
+    boolean isTrained = isInCluster || release == Release.BASELINE;
+    Path archive = Path.of("target", release + (isTrained ? "-node.jsa" : "-standalone.jsa"));
+    if (isTrained && !Files.exists(archive) && release.classPath().endsWith(".jar")) {
+      train(release, archive);
+    }
     if (archive.toFile().length() < ARCHIVE_BYTES_MIN) {
       archive.toFile().delete();
     }
@@ -103,6 +109,38 @@ public final class Programs {
     command.add(release.classPath());
     command.add(DemoNode.class.getName());
     return command;
+  }
+
+  /**
+   * Creates a class archive for processes that tests mostly kill, and that so never store one. Only
+   * the first caller of all test JVMs does this; the others start without it.
+   */
+  private static void train(Release release, Path archive) {
+    Path folder = Path.of(archive + ".training").toAbsolutePath();
+    if (!folder.toFile().mkdir()) {
+      return;
+    }
+    Path trained = Path.of(archive + ".new").toAbsolutePath();
+    List<String> command = new ArrayList<>(java());
+    command.addAll(
+        List.of(
+            "-XX:+UseSerialGC",
+            "-XX:ArchiveClassesAtExit=" + trained,
+            "-cp",
+            release.classPath(),
+            "dev.vez.cli.StartUpTraining",
+            folder.toString()));
+    try {
+      Process training =
+          new ProcessBuilder(command)
+              .redirectErrorStream(true)
+              .redirectOutput(Path.of(archive + ".log").toFile())
+              .start();
+      training.onExit().completeOnTimeout(training, 2, TimeUnit.MINUTES).join().destroyForcibly();
+      Files.move(trained, archive, StandardCopyOption.ATOMIC_MOVE);
+    } catch (IOException e) {
+      System.out.println("Brokers start more slowly, because the training run failed: " + e);
+    }
   }
 
   /** Returns the start of a command that runs a JVM. */

@@ -64,6 +64,7 @@ final class BaselineDataIT {
   }
 
   @Test
+  @Tag("soak")
   void shouldWriteDataAndBackupsForTheBaselineWhileTheUpgradeIsHeld() {
     try (BrokerProcess broker = start(BASELINE, "data")) {
       CURRENT.run("config set upgrade.hold true --addr " + broker.address());

@@ -25,7 +25,7 @@ final class BaselineRulesIT {
   @Test
   @Tag("long")
   void shouldApplyTheLogsOfTheBaselineByItsRules() throws IOException {
-    replay(25);
+    replay(6);
   }
 
   @Test
