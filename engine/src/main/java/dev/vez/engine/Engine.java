@@ -301,7 +301,7 @@ public final class Engine {
     node.onStatus().accept(id(), current);
   }
 
-  /** A standalone broker has no cluster status that would show this. */
+  /** Logs a held upgrade, because a standalone broker has no cluster status to report it. */
   private void warnIfUpgradeIsHeld() {
     int used = group.catalogue().machineVersion();
     if (used < options.newestMachineVersion() && group.catalogue().config().isUpgradeHeld()) {

@@ -36,7 +36,7 @@ public record Recurrence(
     return everyMillis != 0;
   }
 
-  /** Returns a copy with another jitter, whose offset is yet to be chosen. */
+  /** Returns a copy with the given jitter and an offset of 0. The leader assigns the offset. */
   public Recurrence withJitter(long millis) {
     return new Recurrence(everyMillis, cron, zone, millis, 0);
   }

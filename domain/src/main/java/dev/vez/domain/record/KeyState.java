@@ -113,7 +113,7 @@ public sealed interface KeyState {
       return dueMicros - rule.offsetMillis() * 1_000;
     }
 
-    /** Returns a copy whose next run is due the rule's offset after the given time. */
+    /** Returns a copy whose next run is due at the given planned time plus the jitter offset. */
     public Schedule plannedAt(long logTimeMicros, long wallMillis) {
       return dueAt(logTimeMicros + rule.offsetMillis() * 1_000, wallMillis);
     }

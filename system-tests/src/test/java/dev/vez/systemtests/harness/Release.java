@@ -57,7 +57,7 @@ public enum Release {
     return runMain("dev.vez.cli.Vez", arguments);
   }
 
-  /** Like {@link #run}, for another main class. The baseline also has those of the simulation. */
+  /** Runs a main class like {@link #run}. The baseline's class path includes the simulation. */
   public String runMain(String mainClass, String arguments) {
 
     List<String> command = new ArrayList<>(Programs.java());
