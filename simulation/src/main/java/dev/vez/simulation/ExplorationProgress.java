@@ -25,6 +25,7 @@ public final class ExplorationProgress {
   private long nanosMax;
   private double shownAtSeconds;
   private int linesDrawn;
+  private int failuresShown;
 
   /**
    * Writes to the given screen.
@@ -42,6 +43,7 @@ public final class ExplorationProgress {
   }
 
   void show(Summary summary) {
+    showNewFailures(summary.failures());
     long every = isTerminal ? NANOS_BETWEEN_BARS : NANOS_BETWEEN_LINES;
     if (summary.realSeconds() - shownAtSeconds < every / 1e9) {
       return;
@@ -58,6 +60,15 @@ public final class ExplorationProgress {
       screen.println(String.join(" ", lines));
     }
     screen.flush();
+  }
+
+  /** The summary may be hours away, and an interrupted exploration prints none. */
+  private void showNewFailures(List<RunReport> failures) {
+    for (; failuresShown < failures.size(); failuresShown++) {
+      erase();
+      screen.println("Seed " + failures.get(failuresShown).seed() + " failed");
+      screen.flush();
+    }
   }
 
   void end() {
