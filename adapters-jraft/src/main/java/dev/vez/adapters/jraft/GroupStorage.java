@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class GroupStorage extends DefaultJRaftServiceFactory {
 
-  private static final String LOG = "log";
+  static final String LOG = "log";
   static final String META = "meta";
   static final String SNAPSHOTS = "snapshots";
   static final String META_FILE = "raft_meta";
@@ -39,7 +39,7 @@ final class GroupStorage extends DefaultJRaftServiceFactory {
    */
   private static final String UNVOTED = "unvoted";
 
-  private static final String SNAPSHOT_PREFIX = "snapshot_";
+  static final String SNAPSHOT_PREFIX = "snapshot_";
 
   private final Path folder;
   private final long loggedIndex;
@@ -207,15 +207,20 @@ final class GroupStorage extends DefaultJRaftServiceFactory {
   private long lastIndex() {
     LogStorage current = log;
     long last = current == null ? 0 : current.getLastLogIndex();
-    if (last >= loggedIndex || !Files.exists(folder.resolve(SNAPSHOTS))) {
-      return last;
+    return last >= loggedIndex ? last : Math.max(last, snapshotIndexIn(folder));
+  }
+
+  /** Returns the index of the latest snapshot in a group's directory, 0 if there is none. */
+  static long snapshotIndexIn(Path folder) {
+    if (!Files.exists(folder.resolve(SNAPSHOTS))) {
+      return 0;
     }
     try (Stream<Path> found = Files.list(folder.resolve(SNAPSHOTS))) {
       return found
           .map(each -> each.getFileName().toString())
           .filter(name -> name.startsWith(SNAPSHOT_PREFIX))
           .mapToLong(name -> Long.parseLong(name.substring(SNAPSHOT_PREFIX.length())))
-          .reduce(last, Math::max);
+          .reduce(0, Math::max);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

@@ -166,6 +166,10 @@ public record JraftSettings(
 
   /** Returns the directory of a group's log, votes and snapshots. */
   Path groupFolder(int group) {
-    return folder.resolve("group-" + group);
+    return groupFolder(folder, group);
+  }
+
+  static Path groupFolder(Path logs, int group) {
+    return logs.resolve("group-" + group);
   }
 }

@@ -355,7 +355,7 @@ final class JraftStateMachine extends StateMachineAdapter {
     }
   }
 
-  private static byte[] bytes(ByteBuffer data) {
+  static byte[] bytes(ByteBuffer data) {
     if (data.hasArray() && data.arrayOffset() == 0 && data.remaining() == data.array().length) {
       return data.array();
     }

@@ -351,6 +351,27 @@ final class RocksDbStateStore implements StateStore {
   }
 
   /**
+   * Flushes the memtables of a store without a write-ahead log.
+   *
+   * @see dev.vez.ports.storage.StateStoreFactory#flush
+   */
+  void flush() {
+    if (!reliesOnRaftLog || !gate.tryEnter()) {
+      return;
+    }
+    try {
+      if (!failStop.hasFailed()) {
+        database.flush();
+      }
+    } catch (RocksDBException e) {
+      // If RocksDB has failed, the next write detects it.
+      LOG.warn("{} could not be flushed", name, e);
+    } finally {
+      gate.leave();
+    }
+  }
+
+  /**
    * Rewrites all files if a tenant was erased since the last time. Returns whether it did.
    *
    * @see dev.vez.ports.storage.StateStoreFactory#scrub

@@ -192,7 +192,7 @@ public final class RocksDbStateStores implements StateStoreFactory {
     }
   }
 
-  private static void copy(Path checkpoint, Path path) throws IOException {
+  static void copy(Path checkpoint, Path path) throws IOException {
     StoreFolders.create(path);
     try (var files = Files.newDirectoryStream(checkpoint)) {
       for (Path file : files) {
@@ -230,6 +230,14 @@ public final class RocksDbStateStores implements StateStoreFactory {
   @Override
   public void reclaim() {
     open.values().forEach(RocksDbStateStore::reclaim);
+  }
+
+  @Override
+  public void flush(int group) {
+    RocksDbStateStore store = open.get(group);
+    if (store != null) {
+      store.flush();
+    }
   }
 
   @Override

@@ -12,6 +12,7 @@ import dev.vez.adapters.rocksdb.salvage.SalvageSource;
 import dev.vez.adapters.rocksdb.salvage.StoreSalvage;
 import dev.vez.ports.storage.AppliedPosition;
 import dev.vez.ports.storage.DamagedStoreException;
+import dev.vez.ports.storage.StateStore;
 import dev.vez.ports.storage.StoreException;
 import java.io.Closeable;
 import java.io.IOException;
@@ -21,6 +22,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /** Checks and salvages the stores of a node that is not running. */
 public final class StoreMaintenance implements AutoCloseable {
@@ -49,6 +51,12 @@ public final class StoreMaintenance implements AutoCloseable {
    */
   public List<Integer> groupsSetAside() {
     return groupsIn(dataFolder.resolve(RocksDbStateStores.SET_ASIDE));
+  }
+
+  /** Returns the folder of a store that was set aside. */
+  public Path folderSetAside(int group) {
+    return dataFolder.resolve(
+        RocksDbStateStores.SET_ASIDE, RocksDbStateStores.GROUP_FOLDER_PREFIX + group);
   }
 
   static List<Integer> groupsIn(Path folder) {
@@ -96,16 +104,26 @@ public final class StoreMaintenance implements AutoCloseable {
    *
    * @param newDataFolder parent of the new group folders
    * @param newGroup number of the group in the new data folder
+   * @param update first applies the Raft log to a copy of the store; null if there is no log
    * @param losses receives a line for each lost file and message, and for lost log entries
    * @throws DamagedStoreException if too much is damaged
    */
-  public void salvage(int group, Path newDataFolder, int newGroup, Consumer<String> losses) {
+  public void salvage(
+      int group,
+      Path newDataFolder,
+      int newGroup,
+      @Nullable Consumer<StateStore> update,
+      Consumer<String> losses) {
     Path to = newDataFolder.toAbsolutePath();
     Path work = to.resolve("working-copy");
-    try (Closeable _ = () -> StoreFolders.deleteAll(work)) {
+    Path updated = to.resolve("updated-copy");
+    try (Closeable _ = () -> StoreFolders.deleteAll(work);
+        Closeable _ = () -> StoreFolders.deleteAll(updated)) {
       Files.createDirectories(to);
       StoreFolders.deleteAll(work);
-      List<String> files = SalvageSource.prepare(store(group), work, options, memory);
+      Path store =
+          update != null && updateCopy(group, updated, update, losses) ? updated : store(group);
+      List<String> files = SalvageSource.prepare(store, work, options, memory);
       files.forEach(file -> losses.accept("Lost file " + file));
       GroupFolder folder = RocksDbStateStores.folder(to, newGroup);
       Path path = folder.begin();
@@ -115,11 +133,39 @@ public final class StoreMaintenance implements AutoCloseable {
         position = new StoreSalvage(source, target, !files.isEmpty(), losses).run(newGroup);
       }
       // The new store is one entry ahead of what was readable.
-      reportLostEntries(store(group), position.index() - 1, losses);
+      reportLostEntries(store, position.index() - 1, losses);
       IndexFile.createAll(path, position.index());
       folder.complete();
     } catch (IOException e) {
       throw new StoreException("The store of group " + group + " could not be salvaged", e);
+    }
+  }
+
+  /** Returns false if that fails, for example because the store is too damaged. */
+  private boolean updateCopy(
+      int group, Path copy, Consumer<StateStore> update, Consumer<String> losses)
+      throws IOException {
+    Path original = store(group);
+    StoreFolders.deleteAll(copy);
+    try {
+      RocksDbStateStores.copy(original, copy);
+      new DamageFile(copy).delete(); // The update may not need the damaged rows.
+      try (var store =
+          new RocksDbStateStore(
+              group,
+              copy,
+              RocksDbOptions.withDefaults(Durability.LOG),
+              memory,
+              copy.toFile()::getUsableSpace,
+              () -> {})) {
+        update.accept(store);
+        store.sync();
+      }
+      return true;
+    } catch (StoreException | IOException e) {
+      StoreFolders.deleteAll(copy);
+      losses.accept("Lost any entries that are only in the Raft log: " + e.getMessage());
+      return false;
     }
   }
 

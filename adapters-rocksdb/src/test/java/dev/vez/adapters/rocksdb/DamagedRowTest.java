@@ -171,7 +171,10 @@ class DamagedRowTest {
 
     // then
     try (var maintenance = new StoreMaintenance(folder, TestStores.LIBRARY_FOLDER)) {
-      assertThatThrownBy(() -> maintenance.salvage(GROUP, folder.resolve("new"), GROUP, _ -> {}))
+      assertThatThrownBy(
+              () ->
+                  maintenance.salvage(
+                      GROUP, folder.resolve("new"), GROUP, /* update= */ null, _ -> {}))
           .isInstanceOf(DamagedStoreException.class)
           .hasMessageContaining("TENANT_SETTINGS");
     }

@@ -2,14 +2,17 @@ package dev.vez.app.server;
 
 import dev.vez.adapters.jraft.JraftConsensusGroups;
 import dev.vez.adapters.jraft.JraftSettings;
+import dev.vez.adapters.jraft.JraftStoredLog;
 import dev.vez.adapters.ratis.RatisConsensusGroups;
 import dev.vez.adapters.ratis.RatisSettings;
+import dev.vez.adapters.ratis.RatisStoredLog;
 import dev.vez.app.config.ClusterKeys;
 import dev.vez.app.config.Config;
 import dev.vez.app.config.ConfigKeys;
 import dev.vez.engine.group.GroupOptions;
 import dev.vez.ports.consensus.ConsensusGroupFactory;
 import dev.vez.ports.consensus.SnapshotCopyMeter;
+import dev.vez.ports.consensus.StoredLog;
 import dev.vez.ports.storage.AppliedPosition;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -87,6 +90,14 @@ final class ConsensusLibraries {
               address,
               checkpoint);
     }
+  }
+
+  /** Returns a group's Raft log on a stopped node, given the folder of all logs. */
+  static StoredLog storedLog(NodeIdentity node, Path folder, int group) {
+    return switch (node.consensus()) {
+      case JRAFT -> JraftStoredLog.of(folder, group);
+      case RATIS -> RatisStoredLog.of(folder, node.clusterId(), group);
+    };
   }
 
   private static RatisSettings ratis(ClusterMember member, Config config, Path folder) {

@@ -3,6 +3,8 @@ package dev.vez.app.server;
 import dev.vez.adapters.rocksdb.StoreMaintenance;
 import dev.vez.domain.id.GroupId;
 import dev.vez.domain.record.NamedGroup;
+import dev.vez.engine.standalone.LogReplay;
+import dev.vez.ports.consensus.StoredLog;
 import dev.vez.ports.storage.DamagedStoreException;
 import dev.vez.ports.storage.ReplicaList;
 import dev.vez.ports.storage.StoreException;
@@ -11,9 +13,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /** Checks and salvages the stores of a node that is not running. */
 public final class OfflineStores implements AutoCloseable {
@@ -49,7 +53,8 @@ public final class OfflineStores implements AutoCloseable {
   /**
    * Reads all stores completely. If one is damaged, the node does not start with it.
    *
-   * @return the number of stores @throws StartFailure with the first problem
+   * @return the number of stores
+   * @throws StartFailure with the first problem
    */
   public int check() {
     try {
@@ -71,14 +76,23 @@ public final class OfflineStores implements AutoCloseable {
     return maintenance.groupsSetAside();
   }
 
+  /** Returns the folders that remain of a group that was deleted by force. */
+  public List<Path> foldersSetAside(int group) {
+    return Stream.concat(
+            Stream.of(maintenance.folderSetAside(group)),
+            logOf(group).map(StoredLog::folder).stream())
+        .filter(Files::exists)
+        .toList();
+  }
+
   /** Whether the data folder belongs to a cluster node. */
   public boolean isOfCluster() {
     return new IdentityFile(folder.path()).exists() || Files.exists(folder.consensus());
   }
 
   /**
-   * Copies everything that is readable in the stores into the data folder of a new standalone
-   * broker. Does not read the Raft log.
+   * Copies everything that is readable in the stores and Raft logs into the data folder of a new
+   * standalone broker.
    *
    * @param group 0 for all groups, or the number of the only group to copy. Its queues then belong
    *     to {@code default}
@@ -88,7 +102,7 @@ public final class OfflineStores implements AutoCloseable {
    */
   public RestoredFolder.Contents salvage(int group, Path newFolder, Consumer<String> losses) {
     try (RestoredFolder target = RestoredFolder.begin(newFolder)) {
-      maintenance.salvage(group, target.stores(), DEFAULT, losses);
+      salvageGroup(group, target, DEFAULT, losses);
       if (group == DEFAULT) {
         salvageNamedGroups(target, losses);
       }
@@ -100,6 +114,31 @@ public final class OfflineStores implements AutoCloseable {
     }
   }
 
+  private void salvageGroup(
+      int group, RestoredFolder target, int newGroup, Consumer<String> losses) {
+    StoredLog log = logOf(group).orElse(null);
+    if (log == null && isOfCluster()) {
+      losses.accept("Lost file identity, without which the Raft log cannot be found");
+    }
+    maintenance.salvage(
+        group,
+        target.stores(),
+        newGroup,
+        log == null ? null : store -> LogReplay.run(log, store, losses),
+        losses);
+  }
+
+  /** Empty for a standalone broker, or if the node's identity is unreadable. */
+  private Optional<StoredLog> logOf(int group) {
+    try {
+      return new IdentityFile(folder.path())
+          .read()
+          .map(node -> ConsensusLibraries.storedLog(node, folder.consensus(), group));
+    } catch (StartFailure damaged) {
+      return Optional.empty();
+    }
+  }
+
   private void salvageNamedGroups(RestoredFolder target, Consumer<String> losses) {
     Set<Integer> unlisted = new TreeSet<>(maintenance.groups());
     unlisted.addAll(groupsSetAside());
@@ -108,8 +147,7 @@ public final class OfflineStores implements AutoCloseable {
       int number = group.number();
       unlisted.remove(number);
       try {
-        maintenance.salvage(
-            number, target.stores(), number, loss -> losses.accept(group.id().logPrefix() + loss));
+        salvageGroup(number, target, number, loss -> losses.accept(group.id().logPrefix() + loss));
         if (target.isEmpty(number)) {
           throw new DamagedStoreException("Its store contains no log entry");
         }

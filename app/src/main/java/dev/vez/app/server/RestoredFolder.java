@@ -12,6 +12,8 @@ import dev.vez.domain.record.RecordKey;
 import dev.vez.domain.record.StateRecord;
 import dev.vez.engine.EngineOptions;
 import dev.vez.engine.standalone.RestoredState;
+import dev.vez.ports.storage.ReplicaList;
+import dev.vez.ports.storage.ReplicaList.Replica;
 import dev.vez.ports.storage.StateStore;
 import dev.vez.ports.storage.StoreException;
 import java.io.IOException;
@@ -150,9 +152,29 @@ public final class RestoredFolder implements AutoCloseable {
     } catch (UncheckedIOException e) {
       throw e.getCause();
     }
+    listReplicas();
     Files.move(stores(), folder.groups(), StandardCopyOption.ATOMIC_MOVE);
     folder.markComplete();
     return contents;
+  }
+
+  /** Lets the broker detect a store that is lost before its first start. */
+  private void listReplicas() {
+    List<NamedGroup> groups = namedGroups();
+    try (RocksDbStateStores stores = openStores()) {
+      List<Replica> replicas =
+          groups.stream()
+              .filter(each -> stores.exists(each.number()))
+              .map(
+                  each ->
+                      new Replica(
+                          each.number(), each.placement().createdIndex(), ReplicaList.State.ACTIVE))
+              .toList();
+      if (!replicas.isEmpty()) {
+        new DiskNodeFiles(folder.path(), stores())
+            .saveReplicas(new ReplicaList(/* directoryIndex= */ 0, replicas));
+      }
+    }
   }
 
   private Contents prepare(RocksDbStateStores stores, int group, @Nullable String digest) {

@@ -28,6 +28,7 @@ final class StoreCheckCommand extends StoreSubcommand {
           .println(
               "Not checked: the store of a group that was deleted by force; see vez store salvage --group "
                   + group);
+      stores.foldersSetAside(group).forEach(folder -> out().println("  It occupies " + folder));
     }
   }
 }

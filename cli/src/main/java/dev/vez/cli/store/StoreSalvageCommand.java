@@ -14,8 +14,8 @@ import picocli.CommandLine.Option;
 @Command(
     name = "salvage",
     description = {
-      "Copies all readable data from the store of a stopped node to the data folder of a new",
-      "standalone broker, and lists what was lost. Does not modify the old store."
+      "Copies all readable data from a stopped node to the data folder of a new",
+      "standalone broker, and lists what was lost. Does not modify the old data."
     },
     footer = {"", "Example: vez store salvage --data-dir data --to data.new"})
 final class StoreSalvageCommand extends StoreSubcommand {

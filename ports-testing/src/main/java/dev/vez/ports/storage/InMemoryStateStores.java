@@ -1,5 +1,8 @@
 package dev.vez.ports.storage;
 
+import dev.vez.domain.id.QueueId;
+import dev.vez.domain.record.PayloadRecord;
+import dev.vez.domain.record.RecordKey;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -50,6 +53,18 @@ public final class InMemoryStateStores implements StateStoreFactory {
   /** Returns a copy of the records of a store that is open. */
   public synchronized RecordImage imageOf(int group) {
     return Objects.requireNonNull(open.get(group)).image();
+  }
+
+  @Override
+  public synchronized long messageBytes(int group, QueueId queue) {
+    InMemoryStateStore store = open.get(group);
+    return store == null
+        ? 0
+        : store.image().all(RecordKey.Type.PAYLOAD).stream()
+            .map(PayloadRecord.class::cast)
+            .filter(record -> record.queue().equals(queue))
+            .mapToLong(record -> record.payload().size())
+            .sum();
   }
 
   @Override

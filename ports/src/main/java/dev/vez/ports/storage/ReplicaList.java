@@ -21,7 +21,7 @@ public record ReplicaList(long directoryIndex, List<Replica> replicas) {
     ACTIVE,
     /** Deletes it, also after a crash. */
     DELETING,
-    /** Deletes its log, and keeps its store for salvage. */
+    /** Stops it, and keeps its store and log for salvage. */
     SETTING_ASIDE
   }
 

@@ -68,6 +68,13 @@ public interface StateStoreFactory extends AutoCloseable {
   default void reclaim() {}
 
   /**
+   * Tries to write an open store's latest changes to disk, so that they survive a crash without a
+   * replay of the Raft log. Blocks. Unlike {@link StateStore#sync}, it guarantees nothing, and may
+   * run concurrently with all other calls.
+   */
+  default void flush(int group) {}
+
+  /**
    * Rewrites the files of each open store in which an erasure has ended since the last time, so
    * that they contain no deleted record. May block for as long as it takes to copy the stores.
    * Otherwise like {@link #reclaim}, which must not run at the same time.

@@ -157,7 +157,7 @@ final class RestoreIT {
         .contains("--cluster-is-lost");
     assertThat(
             outputOf(vez("store", "salvage", "--data-dir", old, "--to", data, "--cluster-is-lost")))
-        .contains("(queues: 2, messages: 7)", "It is complete up to ");
+        .contains("(queues: 2, messages: 7)", "Lost file identity", "it is complete up to ");
 
     assertHasJobs(data, 7);
   }
