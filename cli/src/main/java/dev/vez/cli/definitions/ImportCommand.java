@@ -8,7 +8,10 @@ import dev.vez.cli.support.Confirmation;
 import dev.vez.cli.support.OutputFormat;
 import dev.vez.cli.support.Route;
 import dev.vez.cli.support.TerminalText;
+import dev.vez.domain.catalogue.NameOwners;
 import dev.vez.domain.config.NamePatterns;
+import dev.vez.domain.config.Target;
+import dev.vez.domain.record.DirectoryRecord;
 import dev.vez.engine.admin.ConfigService;
 import dev.vez.engine.admission.RequestValidator;
 import dev.vez.ports.result.Rejection.InvalidArgument;
@@ -23,6 +26,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.TreeMap;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -88,22 +93,20 @@ public final class ImportCommand extends BrokerCommand {
     // First, because a queue cannot change its group.
     wanted.groups().forEach((name, patterns) -> compareGroup(session, present, name, patterns));
     // Before the queues, because scripts read the configuration.
-    wanted.config().forEach((key, value) -> compareEntry(session, present, key, value));
-    wanted
-        .targets()
-        .forEach(
-            (target, layers) -> {
-              TargetChange change = new TargetChange(target, layers, present);
-              change.remainingOverrides().forEach(remaining::add);
-              compare(
-                  Definitions.tableOf(target),
-                  change.differences(),
-                  () -> change.check(session),
-                  () -> change.apply(session));
-            });
+    Map<String, String> config = new TreeMap<>(wanted.config());
+    boolean enablesPerQueue = config.remove(DirectoryRecord.PER_QUEUE_KEY, "true");
+    config.forEach((key, value) -> compareEntry(session, present, key, value));
+    // Queues that were exported from default must stay together, because they may share a chain or
+    // a limit.
+    compareTargets(session, present, target -> !hasGroup(target, present));
+    if (enablesPerQueue) {
+      compareEntry(session, present, DirectoryRecord.PER_QUEUE_KEY, "true");
+    }
+    compareTargets(session, present, target -> hasGroup(target, present));
     present.apiKeys().forEach(key -> compareApiKey(session, key));
 
     changes.stream().flatMap(change -> change.differences().stream()).forEach(this::print);
+    noteUngroupedQueues(present);
     noteWhatRemains(present.definitions());
     noteMissingApiKeys(present.definitions());
     if (changes.isEmpty()) {
@@ -114,6 +117,49 @@ public final class ImportCommand extends BrokerCommand {
       confirmation.require("Change the broker at " + session.place() + "?");
       changes.forEach(ImportCommand::apply);
       report("Applied the definitions of " + file);
+    }
+  }
+
+  private void compareTargets(
+      BrokerSession session, BrokerState present, Predicate<Target> isSelected) {
+    wanted
+        .targets()
+        .forEach(
+            (target, layers) -> {
+              if (isSelected.test(target)) {
+                TargetChange change = new TargetChange(target, layers, present);
+                change.remainingOverrides().forEach(remaining::add);
+                compare(
+                    Definitions.tableOf(target),
+                    change.differences(),
+                    () -> change.check(session),
+                    () -> change.apply(session));
+              }
+            });
+  }
+
+  /** Whether a named group of the file or the broker owns the target's queue. */
+  private boolean hasGroup(Target target, BrokerState present) {
+    String queue = NameOwners.baseName(target.queue());
+    return Stream.concat(wanted.groups().values().stream(), present.patterns().values().stream())
+        .anyMatch(patterns -> NamePatterns.covers(patterns.queues(), queue));
+  }
+
+  /** Says where such queues will be, because they cannot change their group later. */
+  private void noteUngroupedQueues(BrokerState present) {
+    String before = present.config().getOrDefault(DirectoryRecord.PER_QUEUE_KEY, "");
+    String queues =
+        missing(wanted.targets(), present.targets())
+            .filter(target -> target.kind() == Target.Kind.QUEUE && !hasGroup(target, present))
+            .map(Target::queue)
+            .collect(Collectors.joining(", "));
+    if (!queues.isEmpty()
+        && wanted.config().getOrDefault(DirectoryRecord.PER_QUEUE_KEY, before).equals("true")) {
+      String advice =
+          before.equals("true")
+              ? "each gets its own group. To keep them together, first run: vez config set groups.per_queue false"
+              : "they go to \"default\". To give each its own group, first run: vez config set groups.per_queue true";
+      note("Note: no group lists the new queues " + TerminalText.of(queues) + ", so " + advice);
     }
   }
 

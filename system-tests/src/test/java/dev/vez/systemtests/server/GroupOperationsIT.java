@@ -59,6 +59,19 @@ final class GroupOperationsIT {
   }
 
   @Test
+  void shouldDetectAGroupThatIsLostRightAfterARestore() throws IOException {
+    try (VezServer server = withGroups()) {
+      backUp(server, folder.resolve("backups"));
+    }
+    outputOf(restore(folder.resolve("backups"), folder.resolve("new")));
+
+    Files.move(folder.resolve("new/groups/group-1"), folder.resolve("away"));
+
+    assertThatThrownBy(() -> start("new").close())
+        .hasMessageContainingAll("missing or damaged", "billing");
+  }
+
+  @Test
   void shouldDetectAMissingGroupAndSalvageTheOthers() throws IOException {
     withGroups().close();
     Path data = folder.resolve("old");
@@ -91,7 +104,6 @@ final class GroupOperationsIT {
   void shouldImportQueuesIntoTheirGroups() throws IOException {
     Path file = folder.resolve("definitions.toml");
     try (VezServer server = withGroups()) {
-      run(server, "queue delete plain --yes");
       run(server, "config set groups.per_queue true");
       run(server, "queue create own");
       run(server, "group add queue:own --limits smtp");
@@ -108,6 +120,8 @@ final class GroupOperationsIT {
     }
     try (VezServer server = start("new")) {
       run(server, "group create billing --queues invoices");
+      assertThat(vez("--addr", address(server), "import", file, "--dry-run").err())
+          .contains("new queues plain, so they go to \"default\"");
       run(server, "import --yes " + file);
 
       assertThat(run(server, "export")).isEqualTo(Files.readString(file));
