@@ -47,7 +47,7 @@ const (
 	ProblemKind_PROBLEM_KIND_RETRYING ProblemKind = 9
 	// Only in GetHealth: the cluster has no leader, usually because most of its nodes are down.
 	ProblemKind_PROBLEM_KIND_NO_LEADER ProblemKind = 10
-	// Only in GetHealth: a node does not answer.
+	// Only in GetHealth: a node does not answer, or its replica has failed.
 	ProblemKind_PROBLEM_KIND_NODE_DOWN ProblemKind = 11
 	// Only in GetHealth: a node has less than twice `storage.disk_reserve_bytes` free.
 	ProblemKind_PROBLEM_KIND_DISK_NEARLY_FULL ProblemKind = 12

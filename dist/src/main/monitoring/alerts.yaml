@@ -72,6 +72,17 @@ groups:
           description: The replica is missing log entries from more than five minutes ago. The cluster may lose its majority if another node fails.
           runbook_url: docs/operations/alerts.md#vezreplicationlag
 
+      - alert: VezReplicaFailed
+        # VezNotServing covers a node that serves no group at all.
+        expr: vez_raft_failed == 1 and on (job, instance) vez_node_serving == 1
+        for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: The replica on {{ $labels.instance }} has failed{{ with $labels.group }} in group {{ . }}{{ end }}
+          description: The node serves its other groups. This group may lose its majority if another node stops.
+          runbook_url: docs/operations/alerts.md#vezreplicafailed
+
       - alert: VezReplicasDiverged
         # The range bridges leader changes, and checks at which the diverged node did not answer.
         expr: max by (job, group) (max_over_time(vez_raft_diverged[5m])) == 1

@@ -349,6 +349,20 @@ tests:
           - labels: '{alertname="VezJobRunsLong", queue="hung"}'
             value: 1
 
+  - name: VezReplicaFailed
+    interval: 1m
+    input_series:
+      - series: 'vez_raft_failed{job="vez", instance="a:9464", group="billing"}'
+        values: '0x4 1x10'
+      - series: 'vez_node_serving{job="vez", instance="a:9464"}'
+        values: '1x15'
+    promql_expr_test:
+      - expr: count by (alertname, group) (ALERTS{alertstate="firing"})
+        eval_time: 7m
+        exp_samples:
+          - labels: '{alertname="VezReplicaFailed", group="billing"}'
+            value: 1
+
   - name: VezReplicasDiverged
     interval: 1m
     input_series:
@@ -726,6 +740,15 @@ tests:
         values: '100+100x60'
       - series: 'vez_raft_applied_index{job="vez", instance="b:9464"}'
         values: '0+100x60'
+    promql_expr_test: *silence
+
+  - name: VezReplicaFailed stays silent for a node that is restarted at once
+    interval: 1m
+    input_series:
+      - series: 'vez_raft_failed{job="vez", instance="a:9464", group="billing"}'
+        values: '0x9 1 0x50'
+      - series: 'vez_node_serving{job="vez", instance="a:9464"}'
+        values: '1x60'
     promql_expr_test: *silence
 
   - name: VezReplicasDiverged stays silent for equal replicas

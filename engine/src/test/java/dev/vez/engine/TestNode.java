@@ -10,8 +10,6 @@ import dev.vez.domain.id.MessageId;
 import dev.vez.domain.id.QueueId;
 import dev.vez.domain.message.Bytes;
 import dev.vez.domain.message.LeasedMessage;
-import dev.vez.domain.record.PayloadRecord;
-import dev.vez.domain.record.RecordKey;
 import dev.vez.domain.statemachine.MachineVersion;
 import dev.vez.engine.admin.AdminOptions;
 import dev.vez.engine.admission.RequestLimits;
@@ -467,11 +465,7 @@ public final class TestNode {
 
     @Override
     public long messageBytes(int group, QueueId queue) {
-      return store().image().all(RecordKey.Type.PAYLOAD).stream()
-          .map(PayloadRecord.class::cast)
-          .filter(record -> record.queue().equals(queue))
-          .mapToLong(record -> record.payload().size())
-          .sum();
+      return disk.messageBytes(group, queue);
     }
 
     @Override

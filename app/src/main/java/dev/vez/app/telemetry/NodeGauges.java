@@ -71,10 +71,13 @@ final class NodeGauges {
             "vez.raft.diverged",
             "",
             "1 if this node is the leader and replicas have diverged, else 0");
+    ObservableLongMeasurement failed =
+        gauge("vez.raft.failed", "", "1 if an error has stopped this node's replica, else 0");
     meter.batchCallback(
         () -> {
           for (GroupId group : monitor.groups()) {
             Attributes attributes = attributesOf(group);
+            failed.record(monitor.hasFailed(group) ? 1 : 0, attributes);
             ReplicaReading replica = monitor.replica(group).orElse(null);
             if (replica != null) {
               leader.record(replica.isLeader() ? 1 : 0, attributes);
@@ -90,7 +93,8 @@ final class NodeGauges {
         leader,
         changes,
         applied,
-        diverged);
+        diverged,
+        failed);
     watchSnapshotCopy(monitor);
   }
 

@@ -60,6 +60,11 @@ final class FixedReadings implements NodeMonitor {
   }
 
   @Override
+  public boolean hasFailed(GroupId group) {
+    return false;
+  }
+
+  @Override
   public Optional<SnapshotCopy> snapshotCopy(GroupId group) {
     return Optional.of(new SnapshotCopy(100, 900, 50));
   }

@@ -205,7 +205,8 @@ final class GroupDirectory {
         : new Invalid(
             "patterns",
             "queues and limits cannot change their group, so choose other names, or first delete these from group \"default\": "
-                + used);
+                + used
+                + ". See docs/operations/groups.md#create-a-group");
   }
 
   Outcome move(MoveGroup command) {

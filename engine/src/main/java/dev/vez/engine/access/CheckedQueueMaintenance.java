@@ -24,11 +24,16 @@ import dev.vez.ports.result.Rejection;
 import dev.vez.ports.result.Result;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Queue repairs for one caller, who needs admin permission for the queue. */
 record CheckedQueueMaintenance(
-    AdminAccess access, Caller caller, CatalogueView queues, QueueMaintenance maintenance)
+    AdminAccess access,
+    Caller caller,
+    CatalogueView queues,
+    Supplier<CompletionStage<Result<Done>>> revocations,
+    QueueMaintenance maintenance)
     implements QueueMaintenance {
 
   /**
@@ -72,10 +77,13 @@ record CheckedQueueMaintenance(
         () -> maintenance.cancelAll(queue, tenant));
   }
 
+  /** An earlier attempt may have revoked the tenant's keys, and ended before this group knew. */
   @Override
   public CompletionStage<Result<TenantErased>> eraseTenant(String tenant) {
     return access.lasting(
-        caller, RequiredRole.GLOBAL_ADMIN::check, () -> maintenance.eraseTenant(tenant));
+        caller,
+        RequiredRole.GLOBAL_ADMIN::check,
+        () -> Result.then(revocations.get(), _ -> maintenance.eraseTenant(tenant)));
   }
 
   @Override

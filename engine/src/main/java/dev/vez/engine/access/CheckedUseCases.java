@@ -30,10 +30,12 @@ public final class CheckedUseCases implements UseCases {
    * The use cases of a group, without checks.
    *
    * @param barrier see {@link AccessControl#confirmed}
+   * @param revocations completes when the group rejects all API keys that were revoked earlier
    */
   public record Unchecked(
       CatalogueView catalogue,
       Supplier<CompletionStage<Result<Done>>> barrier,
+      Supplier<CompletionStage<Result<Done>>> revocations,
       Messaging messaging,
       QueueAdmin queues,
       QueueMaintenance maintenance,
@@ -86,7 +88,8 @@ public final class CheckedUseCases implements UseCases {
 
   @Override
   public QueueMaintenance maintenance(Caller caller) {
-    return new CheckedQueueMaintenance(adminAccess, caller, queues, unchecked.maintenance());
+    return new CheckedQueueMaintenance(
+        adminAccess, caller, queues, unchecked.revocations(), unchecked.maintenance());
   }
 
   @Override

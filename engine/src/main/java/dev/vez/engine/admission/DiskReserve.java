@@ -7,6 +7,7 @@ import dev.vez.ports.runtime.SerialExecutor;
 import dev.vez.ports.runtime.Timers;
 import dev.vez.ports.storage.FreeDiskSpace;
 import dev.vez.ports.storage.StoreException;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
@@ -138,6 +139,14 @@ public final class DiskReserve {
   public @Nullable Rejection refusal(Client client) {
     Rejection full = refusal;
     return full == null ? shares.refusal(client) : full;
+  }
+
+  /**
+   * The IDs of the clients that exceed their share of this disk, for other nodes' {@link
+   * GroupDisk}.
+   */
+  public List<String> clientsOverShare() {
+    return shares.exceeding();
   }
 
   private void check() {

@@ -5,6 +5,8 @@ import dev.vez.ports.result.Rejection;
 import dev.vez.ports.runtime.Clock;
 import dev.vez.ports.runtime.SerialExecutor;
 import dev.vez.ports.telemetry.LogThrottle;
+import java.util.Comparator;
+import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -23,6 +25,9 @@ public final class DiskShares {
 
   /** Measuring is slow with many queues, so it is limited to a tenth of the time. */
   private static final int PAUSE_FACTOR = 9;
+
+  /** Bounds the report to other nodes. */
+  private static final int REPORTED_MAX = 100;
 
   private final Supplier<Map<Client, Long>> messageBytes;
   private final Clock clock;
@@ -72,6 +77,29 @@ public final class DiskShares {
         "the disk is nearly full, and your messages occupy "
             + bytes
             + " bytes, more than the space left");
+  }
+
+  /** Returns the {@linkplain #idOf IDs} of the largest clients whose messages are rejected. */
+  List<String> exceeding() {
+    long threshold = thresholdBytes;
+    return measured.entrySet().stream()
+        .filter(each -> each.getValue() > threshold)
+        .sorted(Map.Entry.comparingByValue(Comparator.reverseOrder()))
+        .limit(REPORTED_MAX)
+        .map(each -> idOf(each.getKey()))
+        .sorted()
+        .toList();
+  }
+
+  /** Names the owner of a queue in requests between nodes, so the format must not change. */
+  static String idOf(Client client) {
+    return switch (client) {
+      case Client.Named(var id) -> "client:" + id;
+      case Client.OfQueue(var group, var queue) ->
+          "queue:" + group + "." + queue.index() + "." + queue.ordinal();
+      default ->
+          throw new IllegalArgumentException("Expected the owner of a queue, but got " + client);
+    };
   }
 
   /** Whether space is scarce. */

@@ -2,6 +2,7 @@ package dev.vez.engine.admission;
 
 import dev.vez.ports.limit.Client;
 import dev.vez.ports.result.Rejection;
+import java.util.Map;
 import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
@@ -13,6 +14,7 @@ public final class GroupDisk {
 
   private final DiskReserve local;
   private volatile @Nullable Rejection remote;
+  private volatile Map<String, Long> exceededShares = Map.of();
 
   public GroupDisk(DiskReserve local) {
     this.local = local;
@@ -26,6 +28,15 @@ public final class GroupDisk {
             : DiskReserve.rejection("the disk of node " + nodeId.getAsLong() + " is nearly full");
   }
 
+  /**
+   * Sets the clients that exceed their share on other nodes with a replica.
+   *
+   * @param nodesByClient one such node for each ID from {@link DiskReserve#clientsOverShare}
+   */
+  public void setExceededShares(Map<String, Long> nodesByClient) {
+    exceededShares = Map.copyOf(nodesByClient);
+  }
+
   /** Why redrives and the new messages of all clients are rejected, null if they are accepted. */
   public @Nullable Rejection refusal() {
     Rejection full = local.refusal();
@@ -35,6 +46,15 @@ public final class GroupDisk {
   /** Why the new messages of a client are rejected, null if they are accepted. */
   public @Nullable Rejection refusal(Client client) {
     Rejection full = local.refusal(client);
-    return full == null ? remote : full;
+    return full == null ? remoteRefusal(client) : full;
+  }
+
+  private @Nullable Rejection remoteRefusal(Client client) {
+    Long node = exceededShares.isEmpty() ? null : exceededShares.get(DiskShares.idOf(client));
+    return node == null
+        ? remote
+        : DiskReserve.rejection(
+            "the disk of node %d is nearly full, and your messages occupy more than the space left"
+                .formatted(node));
   }
 }

@@ -49,6 +49,11 @@ public record QueueDescriptor(
 
   /** Identifies the client. A queue without one counts as a client of its own. */
   public Client client() {
-    return clientId.isEmpty() ? new Client.OfQueue(group, id) : new Client.Named(clientId);
+    return clientId.isEmpty() ? qualifiedId() : new Client.Named(clientId);
+  }
+
+  /** Identifies the queue among those of all Raft groups. */
+  public Client.OfQueue qualifiedId() {
+    return new Client.OfQueue(group, id);
   }
 }

@@ -175,6 +175,11 @@ public final class GroupReplica<M extends StateMachine> {
     return open.isDone() ? consensus : null;
   }
 
+  /** Whether an error has stopped this replica. Only a restart of the node opens it again. */
+  public boolean hasFailed() {
+    return failure.get() != null;
+  }
+
   /** Progress while this node copies or installs the leader's snapshot. */
   public Optional<SnapshotCopy> snapshotCopy() {
     return Optional.ofNullable(consensus).flatMap(ConsensusGroup::snapshotCopy);

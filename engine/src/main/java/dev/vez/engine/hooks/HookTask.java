@@ -1,6 +1,5 @@
 package dev.vez.engine.hooks;
 
-import dev.vez.domain.id.QueueId;
 import dev.vez.ports.limit.Client;
 import dev.vez.ports.result.Rejection;
 
@@ -10,8 +9,8 @@ import dev.vez.ports.result.Rejection;
  */
 public interface HookTask {
 
-  /** The queue to which the script belongs. */
-  QueueId queue();
+  /** The queue to which the script belongs. All Raft groups share the hook threads. */
+  Client.OfQueue queue();
 
   /** The client whose script time the task uses. */
   Client client();

@@ -6,7 +6,6 @@ import dev.vez.domain.config.Settings;
 import dev.vez.domain.config.SharedLimitsSetting;
 import dev.vez.domain.config.Target;
 import dev.vez.domain.id.MessageId;
-import dev.vez.domain.id.QueueId;
 import dev.vez.domain.message.OnConflict;
 import dev.vez.domain.message.Publication;
 import dev.vez.engine.admission.RequestValidator;
@@ -247,8 +246,8 @@ final class EnqueueHookStage {
     }
 
     @Override
-    public QueueId queue() {
-      return call.queue().id();
+    public Client.OfQueue queue() {
+      return call.queue().qualifiedId();
     }
 
     @Override

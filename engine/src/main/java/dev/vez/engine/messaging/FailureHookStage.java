@@ -4,7 +4,6 @@ import dev.vez.domain.command.NackMessage;
 import dev.vez.domain.command.NackVerdict;
 import dev.vez.domain.id.LeaseId;
 import dev.vez.domain.id.MessageId;
-import dev.vez.domain.id.QueueId;
 import dev.vez.domain.message.Bytes;
 import dev.vez.domain.record.LeaseRecord;
 import dev.vez.engine.catalogue.QueueDescriptor;
@@ -154,8 +153,8 @@ final class FailureHookStage {
   private record Task(Nack nack, LeaseRecord lease) implements HookTask {
 
     @Override
-    public QueueId queue() {
-      return nack.queue.id();
+    public Client.OfQueue queue() {
+      return nack.queue.qualifiedId();
     }
 
     @Override

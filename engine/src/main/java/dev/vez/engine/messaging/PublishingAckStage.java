@@ -5,7 +5,6 @@ import dev.vez.domain.command.AckReturnedMessage;
 import dev.vez.domain.command.Command;
 import dev.vez.domain.command.CommandOutcome;
 import dev.vez.domain.id.MessageId;
-import dev.vez.domain.id.QueueId;
 import dev.vez.domain.message.BatchRef;
 import dev.vez.domain.message.LeasedMessage;
 import dev.vez.domain.message.MessageMetadata;
@@ -265,8 +264,8 @@ final class PublishingAckStage {
     }
 
     @Override
-    public QueueId queue() {
-      return queue.id();
+    public Client.OfQueue queue() {
+      return queue.qualifiedId();
     }
 
     /** The job determines the origin, because acks of different jobs need no order. */

@@ -251,8 +251,8 @@ public final class RekeyRunner {
     }
 
     @Override
-    public QueueId queue() {
-      return queue.id();
+    public Client.OfQueue queue() {
+      return queue.qualifiedId();
     }
 
     @Override

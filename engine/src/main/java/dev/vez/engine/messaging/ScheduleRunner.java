@@ -291,8 +291,8 @@ final class ScheduleRunner {
     }
 
     @Override
-    public QueueId queue() {
-      return queue.id();
+    public Client.OfQueue queue() {
+      return queue.qualifiedId();
     }
 
     @Override

@@ -6,6 +6,7 @@ import dev.vez.domain.record.MemberRecord;
 import dev.vez.domain.record.NamedGroup;
 import dev.vez.engine.admission.KeyedOperationLimit;
 import dev.vez.engine.catalogue.PublishedCatalogue;
+import dev.vez.engine.delivery.QueueGroup;
 import dev.vez.ports.result.Done;
 import dev.vez.ports.result.Result;
 import java.util.List;
@@ -23,12 +24,12 @@ final class DirectoryChanges {
   /** The state of {@code default} on which the check of a removal is based. */
   private record Basis(List<NamedGroup> groupsOnNode, List<MemberRecord> members) {}
 
-  private final PublishedCatalogue catalogue;
+  private final QueueGroup ofDefault;
   private final GroupCommands commands;
   private final KeyedOperationLimit<GroupId> oneAtATime = new KeyedOperationLimit<>(1);
 
-  DirectoryChanges(PublishedCatalogue catalogue, GroupCommands commands) {
-    this.catalogue = catalogue;
+  DirectoryChanges(QueueGroup ofDefault, GroupCommands commands) {
+    this.ofDefault = ofDefault;
     this.commands = commands;
   }
 
@@ -49,9 +50,12 @@ final class DirectoryChanges {
     Basis checked = basisOf(nodeId);
     Supplier<CompletionStage<Result<Boolean>>> removeIfUnchanged =
         () ->
-            basisOf(nodeId).equals(checked)
-                ? removal.get().thenApply(result -> result.map(_ -> true))
-                : CompletableFuture.completedFuture(Result.accepted(false));
+            Result.then(
+                readBarrier(),
+                _ ->
+                    basisOf(nodeId).equals(checked)
+                        ? removal.get().thenApply(result -> result.map(_ -> true))
+                        : CompletableFuture.completedFuture(Result.accepted(false)));
     return Result.then(
         Result.then(check.get(), _ -> oneAtATime.run(GroupId.DEFAULT, removeIfUnchanged)),
         isRemoved ->
@@ -60,7 +64,16 @@ final class DirectoryChanges {
                 : removeChecked(nodeId, check, removal));
   }
 
+  /** Waits for changes that are in the log but not applied, such as one that has timed out. */
+  private CompletionStage<Result<Long>> readBarrier() {
+    boolean wereGroupsEnabled = ofDefault.catalogue().directory().index() > 0;
+    return wereGroupsEnabled
+        ? ofDefault.catalogueIndex()
+        : CompletableFuture.completedFuture(Result.accepted(0L));
+  }
+
   private Basis basisOf(long nodeId) {
+    PublishedCatalogue catalogue = ofDefault.catalogue();
     return new Basis(catalogue.directory().groupsOn(nodeId), catalogue.members().all());
   }
 }

@@ -87,7 +87,7 @@ record GroupCommands(
             ? "groups are not enabled: set groups.max in the configuration of every node, and restart the nodes one at a time"
             : "all "
                 + groupsMax
-                + " groups are in use: delete one, add the queue to one with vez group add, or raise groups.max on every node",
+                + " groups are in use: delete one without queues (vez group delete), add the queue to one with vez group add, or raise groups.max on every node",
         RETRY_AFTER_MILLIS);
   }
 }

@@ -146,7 +146,7 @@ final class GroupRouter implements CallRouter {
     LeaderRouter router = routerOf(group);
     if (router.isLost() && !catalogue.directory().groups().isEmpty()) {
       // Held calls use their client's memory quota, which its calls for other groups need.
-      return Result.completed(new Rejection.GroupUnavailable(group.name()));
+      return Result.completed(unavailable(group, route));
     }
     BooleanSupplier belongsHere = () -> group.equals(groupOf(route));
     return router
@@ -162,8 +162,16 @@ final class GroupRouter implements CallRouter {
               router.waitedInVain();
               return group.isDefault()
                   ? CompletableFuture.completedFuture(result)
-                  : Result.<T>completed(new Rejection.GroupUnavailable(group.name()));
+                  : Result.<T>completed(unavailable(group, route));
             });
+  }
+
+  /** Lists ask every group, and their callers may not be allowed to see the name of its queue. */
+  private static Rejection unavailable(GroupId group, Route route) {
+    return new Rejection.GroupUnavailable(
+        group.isPerQueue() && route instanceof Route.ToGroup
+            ? GroupId.PER_QUEUE_PREFIX + "*"
+            : group.name());
   }
 
   @Override

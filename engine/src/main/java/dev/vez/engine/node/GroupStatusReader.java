@@ -7,7 +7,6 @@ import dev.vez.domain.record.Placement;
 import dev.vez.engine.cluster.membership.DivergenceDetector;
 import dev.vez.engine.cluster.peer.NodeState;
 import dev.vez.engine.cluster.routing.ClusterAdminService;
-import dev.vez.ports.api.ClusterStatus;
 import dev.vez.ports.api.GroupAdmin.Status;
 import dev.vez.ports.api.Problem;
 import dev.vez.ports.consensus.GroupView;
@@ -88,9 +87,15 @@ record GroupStatusReader(NamedGroups groups, Timers timers) {
 
   /** Adds the problems of named groups to those of the nodes and of {@code default}. */
   CompletionStage<List<Problem>> withGroupProblems(CompletionStage<List<Problem>> ofNodes) {
-    return ofNodes.thenCombine(
-        problems(),
-        (first, more) -> Stream.concat(first.stream().map(this::narrowed), more.stream()).toList());
+    CompletionStage<Stream<Problem>> all =
+        ofNodes.thenApply(problems -> problems.stream().map(this::narrowed));
+    for (NamedGroup group : groups.directory().groups()) {
+      all =
+          all.thenCombine(
+              states(group).thenApply(states -> problems(group.id(), states).stream()),
+              Stream::concat);
+    }
+    return all.thenApply(Stream::toList);
   }
 
   /** The cluster is not unavailable while any group has a leader. */
@@ -105,31 +110,18 @@ record GroupStatusReader(NamedGroups groups, Timers timers) {
         Problem.Kind.GROUP_UNAVAILABLE, true, group.publicLabel() + " has no leader", 0);
   }
 
-  private CompletionStage<List<Problem>> problems() {
-    return readAll()
-        .thenApply(
-            all -> {
-              List<Problem> problems = new ArrayList<>();
-              for (Status status : all) {
-                GroupId group = status.group().id();
-                if (!status.hasLeader()) {
-                  problems.add(unavailable(group));
-                }
-                status
-                    .raft()
-                    .map(ClusterStatus.Group::divergedNodes)
-                    .filter(nodes -> !nodes.isEmpty())
-                    .ifPresent(
-                        nodes ->
-                            problems.add(
-                                new Problem(
-                                    Problem.Kind.REPLICAS_DIVERGED,
-                                    true,
-                                    group.publicLabel() + ": " + DivergenceDetector.summary(nodes),
-                                    0)));
-              }
-              return problems;
-            });
+  private List<Problem> problems(GroupId group, Map<Long, NodeState> states) {
+    List<Problem> problems = new ArrayList<>();
+    if (!groups.hasLeader(group)) {
+      problems.add(unavailable(group));
+    }
+    List<Long> diverged = DivergenceDetector.divergedNodes(states);
+    if (!diverged.isEmpty()) {
+      String summary = group.publicLabel() + ": " + DivergenceDetector.summary(diverged);
+      problems.add(new Problem(Problem.Kind.REPLICAS_DIVERGED, true, summary, 0));
+    }
+    problems.addAll(ClusterAdminService.failedReplicas(group, states));
+    return problems;
   }
 
   /** Is rejected unless a group can never commit again: its remaining voters are not a majority. */
@@ -192,7 +184,10 @@ record GroupStatusReader(NamedGroups groups, Timers timers) {
   /** A group that has already lost its majority must not prevent the removal of its nodes. */
   private boolean losesMajority(Map<Long, NodeState> states, long removed) {
     List<Long> voters = newestView(states).voters();
-    List<Long> reachable = voters.stream().filter(states::containsKey).toList();
+    List<Long> reachable =
+        voters.stream()
+            .filter(node -> states.containsKey(node) && !states.get(node).hasFailed())
+            .toList();
     long remaining =
         reachable.stream()
             .filter(node -> node != removed && groups.members().find(node) != null)

@@ -45,7 +45,7 @@ final class GroupValidator {
     return unless(
             !name.equals(GroupId.DEFAULT.name()),
             "name",
-            "the group \"default\" always exists, on every node, and owns the names of no other group; choose another group")
+            "the group \"default\" always exists, on every node, and owns the names of no other group; choose another group, or change its leader with vez cluster transfer")
         .or(() -> Optional.ofNullable(RequestValidator.size("name", name, NAME_BYTES_MAX)));
   }
 
@@ -80,7 +80,13 @@ final class GroupValidator {
             () ->
                 pattern.equals("*")
                     ? Optional.empty()
-                    : Optional.ofNullable(RequestValidator.newQueueName("queues", name)));
+                    : Optional.ofNullable(RequestValidator.newQueueName("queues", name))
+                        .map(
+                            invalid ->
+                                new InvalidArgument(
+                                    "queues",
+                                    "each pattern must be a queue name, or a prefix followed by *: "
+                                        + invalid.problem())));
   }
 
   static Optional<Rejection> nodes(List<Long> nodes, boolean isInCluster) {

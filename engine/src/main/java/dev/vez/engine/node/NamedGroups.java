@@ -99,7 +99,7 @@ final class NamedGroups {
             node.ports(), node.options().groupsMax(), self, catalogue, this::newReplica);
     router = new GroupRouter(node, ofDefault, this::statusOf, refresh, heldCalls);
     commands = new GroupCommands(router, this::engine, cluster == null ? null : cluster.peers());
-    changes = new DirectoryChanges(catalogue, commands);
+    changes = new DirectoryChanges(ofDefault.group(), commands);
   }
 
   private HostedReplica newReplica(GroupId group, long since, List<GroupMember> initialMembers) {
@@ -318,6 +318,7 @@ final class NamedGroups {
         NodeReport.newBuilder()
             .setDirectoryIndex(directory().index())
             .setDiskFull(node.disk().isShort())
+            .addAllClientsOverShare(node.disk().clientsOverShare())
             .addAllReplicas(
                 replicas.all().stream()
                     .filter(HostedReplica::isRunning)
@@ -350,15 +351,23 @@ final class NamedGroups {
 
   /** A node that is leaving does not count, so moving a group off a full node helps at once. */
   private void checkDisks(Engine engine) {
+    List<Long> others =
+        nodesOf(engine.id()).stream()
+            .filter(each -> each != node.nodeId() && router.hasGroups())
+            .toList();
+    Map<String, Long> exceededShares = new HashMap<>();
+    for (long other : others) {
+      reports
+          .of(other)
+          .getClientsOverShareList()
+          .forEach(client -> exceededShares.put(client, other));
+    }
+    engine.disk().setExceededShares(exceededShares);
     engine
         .disk()
         .setFullNode(
-            nodesOf(engine.id()).stream()
-                .filter(
-                    each ->
-                        each != node.nodeId()
-                            && router.hasGroups()
-                            && reports.of(each).getDiskFull())
+            others.stream()
+                .filter(each -> reports.of(each).getDiskFull())
                 .mapToLong(Long::longValue)
                 .findFirst());
     engine.pauseRedrivesIfFull();

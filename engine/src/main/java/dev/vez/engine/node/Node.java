@@ -42,6 +42,7 @@ import dev.vez.ports.result.Done;
 import dev.vez.ports.result.Rejection;
 import dev.vez.ports.result.Result;
 import dev.vez.ports.runtime.SerialExecutor;
+import dev.vez.ports.storage.StoreException;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -315,10 +316,13 @@ public final class Node {
 
   /**
    * Whether this node knows the leader of any group. If it required more, one group could make load
-   * balancers drop all nodes.
+   * balancers drop all nodes. The exception is a failed store of {@code default}: that concerns
+   * only this node, which can no longer see changes of API keys and groups.
    */
   public boolean isServing() {
-    return ofDefault.isServing() || groups.hasAnyLeader();
+    return ofDefault.isServing()
+        || (groups.hasAnyLeader()
+            && !(ofDefault.status() instanceof GroupStatus.Failed(StoreException _)));
   }
 
   /**
@@ -467,6 +471,7 @@ public final class Node {
           new CheckedUseCases.Unchecked(
               engine.group().catalogue().queues(),
               barrier(engine),
+              () -> awaitRevocations(engine.id()),
               engine.messaging(),
               engine.admin(),
               engine.maintenance(),
@@ -474,6 +479,12 @@ public final class Node {
               engine.settings(),
               engine.config(),
               engine.checkpoints()));
+    }
+
+    private CompletionStage<Result<Done>> awaitRevocations(GroupId group) {
+      return group.isDefault()
+          ? CompletableFuture.completedFuture(Result.accepted(Done.INSTANCE))
+          : Result.then(refreshCatalogue(), _ -> groups.awaitFences(group::equals));
     }
 
     /**

@@ -49,6 +49,11 @@ record NodeReadings(Node node, NodeResources resources) implements NodeMonitor {
   }
 
   @Override
+  public boolean hasFailed(GroupId group) {
+    return node.engine(group).filter(engine -> engine.group().replica().hasFailed()).isPresent();
+  }
+
+  @Override
   public Optional<SnapshotCopy> snapshotCopy(GroupId group) {
     return node.engine(group).flatMap(engine -> engine.group().replica().snapshotCopy());
   }

@@ -84,8 +84,11 @@ final class Readiness {
   private boolean isNeededBy(Placement placement) {
     MemberRecord self = groups.members().find(node.nodeId());
     boolean canVote = self != null && self.role() == MemberRecord.Role.VOTER;
+    boolean hasRoom =
+        placement.on(node.nodeId()) != null
+            || groups.directory().groupsOn(node.nodeId()).size() < node.options().groupsMax();
     return placement.wantedNodes().contains(node.nodeId())
-        || (canVote && placement.wanted().size() < placement.size());
+        || (canVote && hasRoom && placement.wanted().size() < placement.size());
   }
 
   private CompletionStage<Boolean> check(GroupId group) {

@@ -256,7 +256,7 @@ final class ReplicaHost {
           hosted.engine().id().logPrefix(),
           state == State.DELETING
               ? "Deleting the replica on this node"
-              : "Deleted by force; keeping its store for vez store salvage");
+              : "Deleted by force; keeping its store and log for vez store salvage");
       CompletableFuture<Void> stopped =
           hosted.engine().stop(new Rejection.LeaderUnknown()).toCompletableFuture();
       stopping.put(number, stopped);
@@ -281,10 +281,11 @@ final class ReplicaHost {
   }
 
   private void delete(int group, State state) {
-    ports.consensus().delete(group);
     if (state == State.SETTING_ASIDE) {
+      // The log stays too: after a crash, it has entries that the store lacks.
       ports.stores().setAside(group);
     } else {
+      ports.consensus().delete(group);
       ports.stores().delete(group);
     }
     ports.files().deleteClockOffset(group);
@@ -292,6 +293,11 @@ final class ReplicaHost {
   }
 
   private void save(ReplicaList next) {
+    if (next.directoryIndex() > list.directoryIndex()) {
+      // Otherwise, a crash would leave an older directory, and no replica could open until default
+      // has a leader.
+      ports.stores().flush(GroupId.DEFAULT.number());
+    }
     ports.files().saveReplicas(next);
     list = next;
   }

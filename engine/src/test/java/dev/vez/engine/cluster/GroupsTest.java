@@ -19,19 +19,26 @@ import dev.vez.engine.access.ClientAccess;
 import dev.vez.engine.access.TokenHash;
 import dev.vez.engine.cluster.membership.JoinClient;
 import dev.vez.ports.api.ApiKeyAdmin;
+import dev.vez.ports.api.Caller;
 import dev.vez.ports.api.GroupAdmin;
 import dev.vez.ports.api.Problem;
+import dev.vez.ports.api.Route;
 import dev.vez.ports.api.SettingsAdmin;
+import dev.vez.ports.api.UseCases;
 import dev.vez.ports.result.Rejection;
 import dev.vez.ports.result.Result;
 import dev.vez.ports.runtime.SeededRandomSource;
+import dev.vez.ports.storage.StoreException;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BiFunction;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Named Raft groups on five nodes. The group "billing" starts on nodes 2, 3 and 4. */
 class GroupsTest {
@@ -81,7 +88,32 @@ class GroupsTest {
   }
 
   @Test
-  void shouldNotRevealAQueuesNameInTheHealthOfTheCluster() {
+  void shouldReportAFailedReplicaWhileItsNodeKeepsServing() {
+    failReplica(3, BILLING, new StoreException("write error"));
+
+    cluster.accepted(cluster.publish(3, QUEUE, "m"));
+    assertThat(cluster.node(3).isServing()).isTrue();
+    assertThat(cluster.node(3).monitor().hasFailed(BILLING)).isTrue();
+    assertThat(cluster.accepted(cluster.engine(5).monitoring().health()).problems())
+        .extracting(Problem::summary)
+        .containsExactly("Group billing: The replica on node 3 has failed; see the node's log");
+  }
+
+  @Test
+  void shouldStopServingIfTheStoreOfDefaultFailsButNotForALogEntry() {
+    failReplica(3, GroupId.DEFAULT, new StoreException("write error"));
+    failReplica(4, GroupId.DEFAULT, new IllegalStateException("an entry that stops all nodes"));
+
+    assertThat(cluster.node(3).isServing()).isFalse();
+    assertThat(cluster.node(4).isServing()).isTrue();
+    cluster.accepted(cluster.publish(4, QUEUE, "m"));
+    assertThat(cluster.accepted(cluster.engine(5).monitoring().health()).problems())
+        .extracting(Problem::summary)
+        .contains("The replica on node 4 has failed; see the node's log");
+  }
+
+  @Test
+  void shouldNotRevealAQueuesNameInTheHealthOfTheClusterOrInLists() {
     cluster.accepted(cluster.config(1).setConfig("groups.per_queue", "true"));
     cluster.createQueue(5, "secret");
     cluster.logs.group(2).lead(0);
@@ -91,6 +123,8 @@ class GroupsTest {
         .singleElement()
         .asString()
         .doesNotContain("secret");
+    assertThat(cluster.rejected(cluster.node(5).router().find(new Route.ToGroup("queue:secret"))))
+        .isEqualTo(new Rejection.GroupUnavailable("queue:*"));
   }
 
   @Test
@@ -195,16 +229,7 @@ class GroupsTest {
 
   @Test
   void shouldGrantAccessButNotConfirmARevocationWhileAGroupIsLost() {
-    ClientAccess access =
-        cluster
-            .node(1)
-            .access(new AccessOptions(TokenHash.of("root"), new SeededRandomSource(1), 10));
-    ApiKeyAdmin keys =
-        access
-            .useCases()
-            .apiKeys(
-                Objects.requireNonNull(
-                    access.authentication().find(access.authentication().credential("root"))));
+    ApiKeyAdmin keys = asRoot(1, GroupId.DEFAULT, UseCases::apiKeys);
     log.lead(0);
     String key = cluster.accepted(keys.create("app", 0, false, "")).id();
     cluster.accepted(keys.setGrants(key, List.of(new Grant(Grant.Kind.PRODUCE, "*"))));
@@ -217,6 +242,22 @@ class GroupsTest {
     }
     log.lead(3);
     assertThat(cluster.rejected(keys.revoke(key))).isInstanceOf(Rejection.ApiKeyNotFound.class);
+  }
+
+  @Test
+  void shouldNotEraseATenantInAGroupThatStillAcceptsItsRevokedKey() {
+    ApiKeyAdmin keys = asRoot(1, GroupId.DEFAULT, UseCases::apiKeys);
+    String key = cluster.accepted(keys.create("app", 0, false, "")).id();
+    cluster.logs.holdBack(2);
+    var _ = keys.revoke(key);
+    cluster.scheduler.advanceMillis(10);
+
+    var erased = asRoot(2, BILLING, UseCases::maintenance).eraseTenant("acme");
+
+    cluster.scheduler.advanceMillis(300);
+    assertThat(erased).isNotDone();
+    cluster.logs.holdBack(0);
+    cluster.accepted(erased);
   }
 
   @Test
@@ -265,6 +306,16 @@ class GroupsTest {
   }
 
   @Test
+  void shouldNotCountAFailedReplicaWhenAnotherNodeIsRemoved() {
+    failReplica(3, BILLING, new StoreException("write error"));
+
+    assertThat(cluster.rejected(cluster.clusterAdmin(1).removeNode(4)))
+        .asString()
+        .contains("would lose its majority");
+    cluster.accepted(cluster.clusterAdmin(1).removeNode(3));
+  }
+
+  @Test
   void shouldNotRemoveTwoNodesOfAGroupConcurrently() {
     cluster.logs.holdBack(1);
     var first = cluster.clusterAdmin(1).removeNode(4);
@@ -276,9 +327,13 @@ class GroupsTest {
     assertThat(cluster.rejected(second)).asString().contains("would lose its majority");
   }
 
-  @Test
-  void shouldNotLetADamagedNodeLeaveIfAGroupThatIsBeingCreatedNeedsIt() {
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void shouldNotLetADamagedNodeLeaveIfAGroupThatIsBeingCreatedNeedsIt(boolean creationTimesOut) {
     cluster.logs.holdBack(1);
+    if (creationTimesOut) {
+      cluster.logs.timeOutNextProposal();
+    }
     var _ = cluster.groups().create("mail", NamePatterns.ofQueues("mail"), List.of(1L, 4L, 5L));
     cluster.scheduler.advanceMillis(100);
     cluster.network.cutOff(TestCluster.address(4));
@@ -316,13 +371,30 @@ class GroupsTest {
 
   @Test
   void shouldRejectMessagesOnlyIfANodeOfTheGroupIsFull() {
-    cluster.fullDisks.add(5L);
+    cluster.freeBytes.put(5L, 0L);
     cluster.scheduler.advanceMillis(3_000);
     cluster.accepted(cluster.publish(1, QUEUE, "m"));
 
-    cluster.fullDisks.add(4L);
+    cluster.freeBytes.put(4L, 0L);
     cluster.scheduler.advanceMillis(3_000);
     assertThat(cluster.rejected(cluster.publish(1, QUEUE, "m"))).asString().contains("node 4");
+  }
+
+  @Test
+  void shouldRejectOnlyTheClientThatFillsTheDiskOfAFollower() {
+    cluster.createQueue(1, "billing-us");
+    cluster.accepted(cluster.publish(1, QUEUE, "m".repeat(300)));
+
+    cluster.freeBytes.put(4L, 1_200L); // 200 above the reserve
+    cluster.scheduler.advanceMillis(3_000);
+
+    assertThat(cluster.rejected(cluster.publish(1, QUEUE, "m")))
+        .asString()
+        .contains("node 4", "your messages");
+    cluster.accepted(cluster.publish(1, "billing-us", "m"));
+    cluster.freeBytes.clear();
+    cluster.scheduler.advanceMillis(3_000);
+    cluster.accepted(cluster.publish(1, QUEUE, "m"));
   }
 
   @Test
@@ -405,6 +477,20 @@ class GroupsTest {
     cluster.accepted(cluster.config(5).setConfig("paused.mail", ""));
     cluster.scheduler.advanceMillis(32_000);
     assertThat(listed()).extracting(NamedGroup::name).containsExactly("billing");
+  }
+
+  private <T> T asRoot(long node, GroupId group, BiFunction<UseCases, Caller, T> service) {
+    ClientAccess access =
+        cluster
+            .node(node)
+            .access(new AccessOptions(TokenHash.of("root"), new SeededRandomSource(1), 10));
+    Caller root = access.authentication().find(access.authentication().credential("root"));
+    return service.apply(access.useCases().of(group).orElseThrow(), Objects.requireNonNull(root));
+  }
+
+  private void failReplica(long node, GroupId group, RuntimeException cause) {
+    cluster.node(node).engine(group).orElseThrow().group().replica().fail(cause);
+    cluster.scheduler.advanceMillis(2_000);
   }
 
   private List<NamedGroup> listed() {

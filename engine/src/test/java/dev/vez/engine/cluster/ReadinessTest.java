@@ -50,6 +50,19 @@ class ReadinessTest {
     assertThat(isReadyAfter(15)).isTrue();
   }
 
+  @Test
+  void shouldNotWaitForAGroupForWhichItHasNoRoom() {
+    TestCluster small = TestCluster.withGroups(2, 1);
+    small.accepted(small.groups().create("mail", NamePatterns.ofQueues("mail"), List.of()));
+    small.groupsMax = 0;
+    small.join(3, "folder-3");
+    var _ = small.add(3, /* founder= */ false).thenRun(small.node(3)::watchReadiness);
+
+    small.scheduler.advanceMillis(20_000);
+
+    assertThat(small.node(3).hasCaughtUp()).isTrue();
+  }
+
   private void fallBehind(SharedLogs log, String queue) {
     log.holdBack(3);
     cluster.accepted(cluster.publish(1, queue, "m"));

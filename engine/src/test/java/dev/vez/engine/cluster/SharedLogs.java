@@ -85,6 +85,11 @@ final class SharedLogs {
     log.open.values().forEach(Member::catchUp);
   }
 
+  /** Commits the next proposal, but reports its outcome as unknown. */
+  void timeOutNextProposal() {
+    log.timesOut = true;
+  }
+
   /** Lets a node miss the next entry, so that its replica diverges. */
   void skipNextEntry(long nodeId) {
     Objects.requireNonNull(log.open.get(nodeId)).sent++;
@@ -112,6 +117,7 @@ final class SharedLogs {
     private long leader;
     private long failsView;
     private long heldBack;
+    private boolean timesOut;
     private final TreeMap<Long, SnapshotCopy> copies = new TreeMap<>();
 
     /** Still believes that it leads. Its proposals are never answered. */
@@ -213,6 +219,10 @@ final class SharedLogs {
           .map(log.open::get)
           .filter(member -> member != null)
           .forEach(Member::catchUp);
+      if (log.timesOut) {
+        log.timesOut = false;
+        return CompletableFuture.completedFuture(new ProposalResult.Unknown("timed out"));
+      }
       return CompletableFuture.completedFuture(new ProposalResult.Committed(index, log.term));
     }
 

@@ -54,9 +54,7 @@ import dev.vez.ports.storage.InMemoryStateStores;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
@@ -80,10 +78,12 @@ final class TestCluster {
   private final Map<Long, Node> running = new TreeMap<>();
   private final SharedCalls<Node> calls = new SharedCalls<>(Node::router);
   private final Map<Long, InMemoryStateStores> disks = new TreeMap<>();
-  private final int groupsMax;
 
-  /** Nodes whose disks are full, whatever {@link #freeSpace} says. */
-  final Set<Long> fullDisks = new TreeSet<>();
+  /** Applies to nodes that start from now on. */
+  int groupsMax;
+
+  /** Free bytes of the nodes that differ from {@link #freeSpace}. */
+  final Map<Long, Long> freeBytes = new TreeMap<>();
 
   /** The newest machine version that a node supports, for nodes that differ from the others. */
   private final Map<Long, Integer> machineVersions;
@@ -166,7 +166,7 @@ final class TestCluster {
                 process,
                 new SeededRandomSource(node),
                 disk(node),
-                () -> fullDisks.contains(node) ? 0 : freeSpace.bytes(),
+                () -> freeBytes.getOrDefault(node, freeSpace.bytes()),
                 logs.of(node),
                 config ->
                     new FakeHookCompiler()

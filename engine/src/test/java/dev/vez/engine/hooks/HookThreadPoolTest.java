@@ -69,6 +69,25 @@ class HookThreadPoolTest {
     assertThat(done).hasSize(150);
   }
 
+  @Test
+  void shouldTellApartQueuesWithTheSameIdInDifferentGroups() {
+    HookThreadPool threads = threads(1, 1_000);
+    for (int i = 0; i < 100; i++) {
+      threads.enter(task(SLOW, "s" + i, 1, SLOW_NANOS));
+    }
+    scheduler.runOne();
+    threads.enter(
+        new TestTask(SLOW, "other group", 1, 1_000) {
+          @Override
+          public Client.OfQueue queue() {
+            return new Client.OfQueue(1, SLOW);
+          }
+        });
+    scheduler.runOne();
+
+    assertThat(done).containsExactly("s0", "other group");
+  }
+
   /** A queue's share is counted from the arrival of its task. Idle time earns no credit. */
   @Test
   void shouldNotGiveAQueueThatWasIdleMoreThanItsShare() {
@@ -468,13 +487,13 @@ class HookThreadPoolTest {
     }
 
     @Override
-    public QueueId queue() {
-      return queue;
+    public Client.OfQueue queue() {
+      return new Client.OfQueue(0, queue);
     }
 
     @Override
     public Client client() {
-      return new Client.OfQueue(0, queue);
+      return queue();
     }
 
     @Override

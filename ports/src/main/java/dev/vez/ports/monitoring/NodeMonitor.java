@@ -23,6 +23,9 @@ public interface NodeMonitor {
   /** Returns this node's replica of a group; empty if it has none, or is still opening it. */
   Optional<ReplicaReading> replica(GroupId group);
 
+  /** Whether an error has stopped this node's replica of a group, or kept it from opening. */
+  boolean hasFailed(GroupId group);
+
   /** Progress while this node copies or installs the leader's snapshot. */
   Optional<SnapshotCopy> snapshotCopy(GroupId group);
 

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.ByteString;
 import dev.vez.cli.Invocation;
 import dev.vez.client.ClientOptions;
+import dev.vez.protos.vez.v1.ClusterAdminGrpc;
+import dev.vez.protos.vez.v1.RemoveNodeRequest;
 import dev.vez.systemtests.harness.BrokerSpec;
 import dev.vez.systemtests.harness.ClusterMember;
 import dev.vez.systemtests.harness.RaftGroups;
@@ -76,6 +78,14 @@ abstract class GroupScenario {
     members.forEach(member -> member.awaitServing(LIMIT));
     cluster.awaitWhole(LIMIT);
     groups.awaitWhole();
+  }
+
+  /** Removes a node from the cluster. */
+  final void remove(int node) {
+    var _ =
+        groups.call(
+            ClusterAdminGrpc.getRemoveNodeMethod(),
+            RemoveNodeRequest.newBuilder().setNodeId(node).build());
   }
 
   /** Returns a client of one node that may do everything. */

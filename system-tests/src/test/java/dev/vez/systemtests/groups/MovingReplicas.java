@@ -5,8 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.vez.client.Job;
 import dev.vez.client.Message;
 import dev.vez.ports.runtime.Conditions;
-import dev.vez.protos.vez.v1.ClusterAdminGrpc;
-import dev.vez.protos.vez.v1.RemoveNodeRequest;
 import dev.vez.systemtests.harness.ClusterMember;
 import dev.vez.systemtests.harness.Drain;
 import dev.vez.systemtests.harness.Elapse;
@@ -20,8 +18,8 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * While a client publishes, a group moves away and back, a node is replaced, and another is
- * removed.
+ * While a client publishes, a group moves away and back, a node is replaced, another is removed,
+ * and a third loses its store.
  */
 final class MovingReplicas extends GroupScenario {
 
@@ -55,6 +53,7 @@ final class MovingReplicas extends GroupScenario {
     try {
       moveAwayAndBack();
       replaceAndRemove();
+      rebuildWithoutItsStore();
     } finally {
       isDone = true;
     }
@@ -67,8 +66,7 @@ final class MovingReplicas extends GroupScenario {
   }
 
   private void moveAwayAndBack() {
-    Path store =
-        cluster.member(1).dataFolder().resolve("groups/group-" + groups.get("billing").getNumber());
+    Path store = storeOf(cluster.member(1));
     assertThat(store).exists();
     vez("group move billing --nodes 4,2,3");
     awaitVoters(2L, 3L, 4L);
@@ -93,11 +91,22 @@ final class MovingReplicas extends GroupScenario {
     awaitVoters(1L, 2L, 4L);
   }
 
-  private void remove(int node) {
-    var _ =
-        groups.call(
-            ClusterAdminGrpc.getRemoveNodeMethod(),
-            RemoveNodeRequest.newBuilder().setNodeId(node).build());
+  private void rebuildWithoutItsStore() {
+    ClusterMember damaged = cluster.member(2);
+    Path store = storeOf(damaged);
+    damaged.kill();
+    assertThat(store.toFile().renameTo(damaged.dataFolder().resolveSibling("lost").toFile()))
+        .isTrue();
+
+    damaged.start();
+
+    damaged.awaitServing(LIMIT);
+    awaitVoters(1L, 2L, 4L);
+    assertThat(damaged.dataFolder().resolve("damaged-1")).isDirectory();
+  }
+
+  private Path storeOf(ClusterMember member) {
+    return member.dataFolder().resolve("groups/group-" + groups.get("billing").getNumber());
   }
 
   private void awaitVoters(Long... nodes) {

@@ -36,6 +36,13 @@ class RaftGroupsIT {
 
   @Test
   @Tag("long")
+  @Tag("rotation-1")
+  void shouldKeepTheVoteAndTheMessagesOfACrashedSurvivor() {
+    new CrashedSurvivor(Rotation.choose(LIBRARIES)).run();
+  }
+
+  @Test
+  @Tag("long")
   @Tag("rotation-3")
   void shouldLoseNothingWhileReplicasMove() {
     new MovingReplicas(Rotation.choose(LIBRARIES)).run();
@@ -48,5 +55,6 @@ class RaftGroupsIT {
     new QueueFailover(consensus, Duration.ofSeconds(1)).run();
     new LostMajority(consensus).run();
     new MovingReplicas(consensus).run();
+    new CrashedSurvivor(consensus).run();
   }
 }

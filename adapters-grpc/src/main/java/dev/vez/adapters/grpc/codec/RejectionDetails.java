@@ -144,11 +144,14 @@ record RejectionDetails(
           of(
               Code.FAILED_PRECONDITION,
               ErrorReason.CROSS_GROUP,
-              "%s \"%s\" belongs to group \"%s\", so it cannot be used from group \"%s\". Choose names of one group (vez group list), or add an unused name to the group (vez group add)",
+              "%s \"%s\" belongs to group \"%s\", so it cannot be used from group \"%s\". %sNames that are in use cannot change their group: put related queues and limits into one group before you declare them (vez group create, vez group add), or publish with a separate call. See docs/operations/groups.md#keep-related-queues-together",
               name.kind() == Target.Kind.LIMIT ? "shared limit" : "queue",
               name.name(),
               owner.name(),
-              own.name());
+              own.name(),
+              owner.isPerQueue() || own.isPerQueue()
+                  ? "With groups.per_queue, each new queue gets its own group. "
+                  : "");
       case Rejection.WrongGroup(var queue, var owner) ->
           of(
                   Code.UNAVAILABLE,

@@ -185,6 +185,7 @@ public final class ConsensusGroupClient {
                 host.groupsMax(),
                 host.newestMachineVersion(),
                 host.isDiskNearlyFull().getAsBoolean(),
+                replica != null && replica.hasFailed(),
                 state,
                 Optional.ofNullable(replica).flatMap(GroupReplica::snapshotCopy)));
   }

@@ -12,6 +12,7 @@ import java.util.Optional;
  * @param groupsMax number of named groups for which it has memory
  * @param newestMachineVersion the newest machine version that it supports
  * @param isDiskNearlyFull whether less than twice its disk reserve is free
+ * @param hasFailed whether an error has stopped its replica
  * @param replica state of its replica, empty if it is not open or too busy to answer
  * @param snapshotCopy its progress, if it is copying or installing the leader's snapshot
  */
@@ -20,6 +21,7 @@ public record NodeState(
     int groupsMax,
     int newestMachineVersion,
     boolean isDiskNearlyFull,
+    boolean hasFailed,
     Optional<ReplicaState> replica,
     Optional<SnapshotCopy> snapshotCopy) {
 

@@ -103,6 +103,7 @@ public final class PeerCodec {
             .setCommittedIndex(state.view().committedIndex())
             .addAllMembers(state.view().members().stream().map(PeerCodec::groupMember).toList())
             .setNewestMachineVersion(state.newestMachineVersion())
+            .setFailed(state.hasFailed())
             .setDiskNearlyFull(state.isDiskNearlyFull());
     state
         .replica()
@@ -140,6 +141,7 @@ public final class PeerCodec {
         state.getGroupsMax(),
         state.getNewestMachineVersion(),
         state.getDiskNearlyFull(),
+        state.getFailed(),
         state.getOpen()
             ? Optional.of(
                 new ReplicaState(

@@ -1,5 +1,6 @@
 package dev.vez.engine.cluster.routing;
 
+import dev.vez.domain.id.GroupId;
 import dev.vez.domain.record.MemberRecord;
 import dev.vez.engine.catalogue.MemberView;
 import dev.vez.engine.cluster.leadership.ConsensusGroupClient;
@@ -99,7 +100,19 @@ public final class ClusterAdminService implements ClusterAdmin {
         problems.add(new Problem(Problem.Kind.DISK_NEARLY_FULL, true, summary, 0));
       }
     }
+    problems.addAll(failedReplicas(GroupId.DEFAULT, states));
     return problems;
+  }
+
+  /** Returns a problem for each node that answers, but whose replica of a group has failed. */
+  public static List<Problem> failedReplicas(GroupId group, Map<Long, NodeState> states) {
+    String prefix = group.isDefault() ? "" : group.publicLabel() + ": ";
+    return states.entrySet().stream()
+        .filter(each -> each.getValue().hasFailed())
+        .map(Map.Entry::getKey)
+        .map(node -> prefix + "The replica on node " + node + " has failed; see the node's log")
+        .map(summary -> new Problem(Problem.Kind.NODE_DOWN, true, summary, 0))
+        .toList();
   }
 
   @Override
