@@ -2,7 +2,6 @@ package dev.vez.engine.standalone;
 
 import dev.vez.domain.queue.QueueStateMachine;
 import dev.vez.domain.statemachine.LogEntry;
-import dev.vez.engine.EngineOptions;
 import dev.vez.engine.codec.LogEntryCodec;
 import dev.vez.ports.consensus.StoredLog;
 import dev.vez.ports.storage.AppliedPosition;
@@ -21,13 +20,15 @@ import java.util.function.Consumer;
  */
 public final class LogReplay {
 
+  private static final long MESSAGE_CACHE_BYTES = 16L << 20;
+
   private final StateStore store;
   private final QueueStateMachine machine;
   private AppliedPosition last;
 
   private LogReplay(StateStore store) {
     this.store = store;
-    machine = QueueStateMachine.recover(store, EngineOptions.DEFAULT.messageCacheBytesMax());
+    machine = QueueStateMachine.recover(store, MESSAGE_CACHE_BYTES);
     last = store.applied();
   }
 
