@@ -36,8 +36,10 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -322,10 +324,18 @@ public final class VezServer implements AutoCloseable {
       // longer than an election timeout.
       member.ifPresent(it -> it.peers().isConnected(config.get(ClusterKeys.BIND_ADDR).toString()));
       undo.push(() -> parts.node().stop().toCompletableFuture().join());
-      parts.node().whenMembersChange(folder::saveMembers);
+      // After a crash, the store may list too few members. A start that finds damage must not
+      // overwrite the saved ones, which the rebuild needs.
+      var started = new CompletableFuture<Void>();
+      var saved = new AtomicReference<>(started);
+      parts
+          .node()
+          .whenMembersChange(
+              members -> saved.set(saved.get().thenRun(() -> folder.saveMembers(members))));
       parts.node().whenMembersChange(_ -> parts.health().refresh());
       parts.node().whenLeadersChange(parts.health()::refresh);
       parts.node().start().toCompletableFuture().join();
+      started.complete(null);
       return parts;
     } catch (CompletionException failure) {
       Throwable cause = failure.getCause() == null ? failure : failure.getCause();

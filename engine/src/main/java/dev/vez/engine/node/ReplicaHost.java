@@ -209,7 +209,9 @@ final class ReplicaHost {
       save(list.with(new Replica(number, assigned.since(), State.DELETING), directoryIndex));
       ports.stores().open(number).close();
     }
-    if (listed == null) {
+    // A replica that was listed by a restore or a standalone broker is assigned by a later
+    // directory.
+    if (listed == null || directoryIndex > list.directoryIndex()) {
       save(list.with(assigned, directoryIndex));
     }
     HostedReplica replica =
