@@ -4,6 +4,7 @@ import static dev.vez.systemtests.server.Answers.join;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
+import dev.vez.client.ClientOptions;
 import dev.vez.client.Consumer;
 import dev.vez.client.VezException;
 import dev.vez.systemtests.harness.BrokerProcess;
@@ -95,12 +96,14 @@ final class TenantLimitIT {
 
   @Test
   void shouldServeOthersWhileATenantSendsExpensiveMessagesOnly() {
-    // Each attack takes 20 ms: seconds in total.
+    // Each attack takes 20 ms of CPU time. On a busy machine, the last waits beyond the default
+    // deadline.
+    ClientOptions patient = ClientOptions.DEFAULT.withTimeout(Duration.ofMinutes(2));
     BrokerSpec spec = BrokerSpec.in(folder).withSettings(Map.of("lua.default_timeout_ms", "20"));
     try (BrokerProcess broker = BrokerProcess.startServing(spec, START_LIMIT);
         TestClient good = TestClient.of(broker.address());
-        TestClient attacker = TestClient.of(broker.address());
-        TestClient accomplice = TestClient.of(broker.address())) {
+        TestClient attacker = TestClient.of(broker.address(), patient);
+        TestClient accomplice = TestClient.of(broker.address(), patient)) {
       join(good.createQueue(NewQueue.named("orders").withOnEnqueue(SCRIPT)));
       List<CompletableFuture<String>> attacks = new ArrayList<>();
       for (int i = 0; i < 300; i++) {
@@ -175,7 +178,10 @@ final class TenantLimitIT {
       assertThat(e.getCause())
           .isInstanceOfSatisfying(
               VezException.class,
-              failure -> assertThat(failure.reason()).isIn("SCRIPT_FAILED", "LIMIT_REACHED"));
+              failure ->
+                  assertThat(failure.reason())
+                      .as("%s", failure)
+                      .isIn("SCRIPT_FAILED", "LIMIT_REACHED"));
       return false;
     }
   }
