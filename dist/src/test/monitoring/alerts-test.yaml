@@ -352,6 +352,8 @@ tests:
   - name: VezReplicaFailed
     interval: 1m
     input_series:
+      - series: 'up{job="vez", instance="a:9464"}'
+        values: '1x60'
       - series: 'vez_raft_failed{job="vez", instance="a:9464", group="billing"}'
         values: '0x4 1x10'
       - series: 'vez_node_serving{job="vez", instance="a:9464"}'
@@ -745,6 +747,8 @@ tests:
   - name: VezReplicaFailed stays silent for a node that is restarted at once
     interval: 1m
     input_series:
+      - series: 'up{job="vez", instance="a:9464"}'
+        values: '1x60'
       - series: 'vez_raft_failed{job="vez", instance="a:9464", group="billing"}'
         values: '0x9 1 0x50'
       - series: 'vez_node_serving{job="vez", instance="a:9464"}'

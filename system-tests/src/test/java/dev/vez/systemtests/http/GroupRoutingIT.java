@@ -205,7 +205,7 @@ final class GroupRoutingIT {
     client.publish(Message.of("bills", ""));
     try (var _ = client.consume("bills", 1, job -> job.then(Message.of("mail", "")))) {
       assertThat(api.receive("bills.dlq").toString())
-          .contains("belongs to group", "(vez group add)");
+          .contains("belongs to group", "(vez group create, vez group add)");
     }
     assertThat(api.post(ADMIN + "CreateGroup", "{'name': 'm', 'queues': ['m*']}").body())
         .contains("queue mail")
