@@ -440,13 +440,17 @@ final class ClientFailuresIT extends SharedBroker {
     try (ScriptedBroker scripted = new ScriptedBroker();
         ClientDriver driver = start(language, Map.of("VEZ_ADDR", address(scripted.port())))) {
       driver.consume("q", 1);
+      // The first lease may need an extension, because its age includes the time to connect.
+      scripted.deliver("first", full, full, scripted.awaitCredit() + full);
+      Conditions.await(() -> scripted.isAcked("first"));
+
       scripted.answerExtensions(null);
       scripted.deliver("fresh", full, full, scripted.awaitCredit() + full);
       driver.await("finished", "fresh");
 
       scripted.deliver("nearly over", 4, full, scripted.awaitCredit() + 4);
       Conditions.await(() -> !scripted.extensions("nearly over").isEmpty());
-      assertThat(driver.events("started")).containsExactly("fresh");
+      assertThat(driver.events("started")).containsExactly("first", "fresh");
       scripted.answerExtensions(SettleStatus.SETTLE_STATUS_SETTLED);
       driver.await("finished", "nearly over");
       assertThat(scripted.extensions("nearly over")).containsOnly(full);
@@ -470,7 +474,7 @@ final class ClientFailuresIT extends SharedBroker {
       scripted.answerExtensions(null);
       scripted.deliver("unanswered", 1_000, 1_000, 0);
       Conditions.await(() -> scripted.isReleased("unanswered"));
-      assertThat(driver.events("started")).containsExactly("fresh", "nearly over");
+      assertThat(driver.events("started")).containsExactly("first", "fresh", "nearly over");
     }
   }
 

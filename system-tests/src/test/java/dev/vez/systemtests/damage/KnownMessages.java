@@ -89,7 +89,7 @@ final class KnownMessages {
 
   /** Consumes and acks this many messages. */
   private static List<Job> take(TestClient client, String queue, int count) {
-    return count == 0 ? List.of() : client.take(queue, count);
+    return count == 0 ? List.of() : client.takeInAnyOrder(queue, count);
   }
 
   /** Waits longer than a lease lasts, because it outlives a change of the leader. */

@@ -60,7 +60,7 @@ final class MovingReplicas extends GroupScenario {
     join(load);
 
     assertThat(Drain.depth(client, QUEUE)).isEqualTo(accepted.size());
-    assertThat(client.take(QUEUE, accepted.size()))
+    assertThat(client.takeInAnyOrder(QUEUE, accepted.size()))
         .map(Job::id)
         .containsExactlyInAnyOrderElementsOf(accepted);
   }

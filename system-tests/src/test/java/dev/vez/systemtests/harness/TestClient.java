@@ -90,11 +90,22 @@ public final class TestClient implements AutoCloseable {
     return vez.consume(queue, options, handler);
   }
 
-  /** Waits for this number of jobs, and returns them once they are acked. */
+  /** Waits for this number of jobs, and returns them in the queue's order once they are acked. */
   public List<Job> take(String queue, int count) {
+    return collect(queue, count, ConsumeOptions.DEFAULT.withPrefetch(1));
+  }
+
+  /**
+   * Faster than {@link #take}, but if this process stalls, the client releases its prefetched jobs,
+   * and later ones can overtake them.
+   */
+  public List<Job> takeInAnyOrder(String queue, int count) {
+    return collect(queue, count, ConsumeOptions.DEFAULT);
+  }
+
+  private List<Job> collect(String queue, int count, ConsumeOptions options) {
     List<Job> taken = new CopyOnWriteArrayList<>();
-    try (Consumer consumer =
-        subscribe(queue, ConsumeOptions.DEFAULT.withMaxJobs(count), taken::add)) {
+    try (Consumer consumer = subscribe(queue, options.withMaxJobs(count), taken::add)) {
       consumer.ended().toCompletableFuture().orTimeout(2, TimeUnit.MINUTES).join();
     }
     return taken;
