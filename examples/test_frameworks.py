@@ -74,6 +74,10 @@ class Service(ThreadingHTTPServer):
         super().__init__(("127.0.0.1", 0), Request)
         threading.Thread(target=self.serve_forever, daemon=True).start()
 
+    def server_close(self):
+        self.shutdown()  # Otherwise, serve_forever would spin on the closed socket.
+        super().server_close()
+
     def next(self):
         return self.requests.get(timeout=SECONDS)
 

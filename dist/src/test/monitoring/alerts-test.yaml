@@ -1,4 +1,5 @@
 # Tests of alerts.yaml, run by: promtool test rules dist/src/test/monitoring/alerts-test.yaml
+# Keep eval_time short, because promtool evaluates all rules for each minute until then.
 rule_files:
   - ../../main/monitoring/alerts.yaml
 evaluation_interval: 1m
@@ -387,37 +388,37 @@ tests:
         exp_samples: []
 
   - name: VezBackupOld
-    interval: 1h
+    interval: 1m
     input_series:
-      # Tests begin in 1970. One follower lags behind, and the daily backups end after the second one.
+      # Tests begin in 1970. The latest backup is two days old after 30 minutes. One follower knows only an older one.
       - series: 'vez_backup_latest_timestamp_seconds{job="vez", instance="a:9464"}'
-        values: '0x23 86400x72'
+        values: '-172000x9 -171000x30'
       - series: 'vez_backup_latest_timestamp_seconds{job="vez", instance="b:9464"}'
-        values: '0x96'
+        values: '-172000x40'
     promql_expr_test:
       - expr: count by (alertname, job) (ALERTS{alertstate="firing"})
-        eval_time: 71h
+        eval_time: 29m
         exp_samples: []
       - expr: count by (alertname, job) (ALERTS{alertstate="firing"})
-        eval_time: 73h
+        eval_time: 31m
         exp_samples:
           - labels: '{alertname="VezBackupOld", job="vez"}'
             value: 1
 
   - name: VezCertificateExpires
-    interval: 1h
+    interval: 1m
     input_series:
-      # Tests begin in 1970: one certificate expires after 15 days, the other one after a year.
+      # Tests begin in 1970: one certificate expires after 14 days and 30 minutes, the other one after a year.
       - series: 'vez_certificate_expiry_timestamp_seconds{job="vez", instance="a:9464", connections="clients"}'
-        values: '1296000x48'
+        values: '1211400x48'
       - series: 'vez_certificate_expiry_timestamp_seconds{job="vez", instance="a:9464", connections="nodes"}'
         values: '31536000x48'
     promql_expr_test:
       - expr: count by (alertname, connections) (ALERTS{alertstate="firing"})
-        eval_time: 23h
+        eval_time: 29m
         exp_samples: []
       - expr: count by (alertname, connections) (ALERTS{alertstate="firing"})
-        eval_time: 26h
+        eval_time: 31m
         exp_samples:
           - labels: '{alertname="VezCertificateExpires", connections="clients"}'
             value: 1

@@ -43,7 +43,10 @@ class AlertsIT {
     Host.run(
         new ProcessBuilder(
             PROMTOOL, "check", "rules", "--lint-fatal", FILES.resolve("alerts.yaml").toString()));
-    Host.run(new ProcessBuilder(PROMTOOL, "test", "rules", "src/test/monitoring/alerts-test.yaml"));
+    var tests =
+        new ProcessBuilder(PROMTOOL, "test", "rules", "src/test/monitoring/alerts-test.yaml");
+    tests.environment().put("GOGC", "1000"); // Garbage collection would take a third of the time.
+    Host.run(tests);
   }
 
   /** The query for KEDA has one value, also while the leader changes, and none without a broker. */
