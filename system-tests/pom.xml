@@ -113,6 +113,70 @@
   </build>
 
   <profiles>
+    <!-- Trains a class data sharing (CDS) archive, which saves a third of each broker's start-up. That takes half a minute, so
+         it only pays off if all long tests run. It precedes the tests, which would slow it down several times. -->
+    <profile>
+      <id>cds</id>
+      <properties>
+        <vez.cds.folder>${project.build.directory}/cds</vez.cds.folder>
+      </properties>
+      <build>
+        <plugins>
+          <plugin>
+            <artifactId>maven-clean-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>delete-cds-archive</id>
+                <phase>package</phase>
+                <goals>
+                  <goal>clean</goal>
+                </goals>
+                <configuration>
+                  <excludeDefaultDirectories>true</excludeDefaultDirectories>
+                  <filesets>
+                    <fileset>
+                      <directory>${vez.cds.folder}</directory>
+                    </fileset>
+                  </filesets>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <groupId>org.codehaus.mojo</groupId>
+            <artifactId>exec-maven-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>train-cds-archive</id>
+                <phase>pre-integration-test</phase>
+                <goals>
+                  <goal>exec</goal>
+                </goals>
+                <configuration>
+                  <executable>java</executable>
+                  <commandlineArgs>
+                    ${argLine} -XX:ArchiveClassesAtExit=vez.jsa
+                    -cp "${maven.multiModuleProjectDirectory}/cli/target/vez/lib/vez-cli.jar"
+                    dev.vez.cli.StartUpTraining "${vez.cds.folder}"
+                  </commandlineArgs>
+                  <workingDirectory>${vez.cds.folder}</workingDirectory>
+                  <outputFile>${vez.cds.folder}/training.log</outputFile>
+                  <timeout>600000</timeout>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <artifactId>maven-failsafe-plugin</artifactId>
+            <configuration>
+              <systemPropertyVariables>
+                <vez.cds.archive>${vez.cds.folder}/vez.jsa</vez.cds.archive>
+              </systemPropertyVariables>
+            </configuration>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
     <!-- -Dit.test replaces the includes and excludes of both executions, so both would run the test. -->
     <profile>
       <id>selected-tests</id>

@@ -122,6 +122,8 @@
       <plugin>
         <artifactId>maven-compiler-plugin</artifactId>
         <configuration>
+          <!-- CI reuses the classes of ./vez, which does not build this module. -->
+          <skipMain>false</skipMain>
           <annotationProcessorPaths combine.children="append">
             <path>
               <groupId>org.springframework.boot</groupId>

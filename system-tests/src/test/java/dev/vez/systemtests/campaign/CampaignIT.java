@@ -71,7 +71,7 @@ class CampaignIT {
   }
 
   /**
-   * Kills all nodes while groups change. Has three variants, so that every fourth build reaches all
+   * Kills all nodes while groups change. Has three variants, so that every eighth build reaches all
    * of them.
    */
   @Test

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Kills one of two cells under the clients of all languages that are installed. */
 @Tag("long")
-@Tag("rotation-3")
+@Tag("rotation-7")
 @Timeout(300)
 final class CellFailureIT {
 

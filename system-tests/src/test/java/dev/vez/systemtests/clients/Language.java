@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.vez.systemtests.harness.Programs;
 import dev.vez.systemtests.harness.Release;
-import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -17,19 +16,7 @@ enum Language {
   JAVA("a JDK", () -> true) {
     @Override
     List<String> prepare(Release release, Path folder) {
-      return List.of(
-          Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-          "--enable-native-access=ALL-UNNAMED",
-          "--sun-misc-unsafe-memory-access=allow",
-          "-XX:TieredStopAtLevel=1",
-          "-XX:+UseSerialGC",
-          "-Xmx128m",
-          "-cp",
-          release.classPath()
-              + File.pathSeparator
-              + System.getProperty(
-                  "surefire.test.class.path", System.getProperty("java.class.path")),
-          JavaDriver.class.getName());
+      return Programs.client(release, JavaDriver.class);
     }
   },
   PYTHON(

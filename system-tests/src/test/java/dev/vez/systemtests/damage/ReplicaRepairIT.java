@@ -37,7 +37,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** A node of a cluster whose data is damaged is rebuilt from its peers, and nothing is lost. */
 @Timeout(600)
 @Tag("long")
-@Tag("rotation-3")
+@Tag("rotation-7")
 final class ReplicaRepairIT {
 
   private static final int NODES = 3;

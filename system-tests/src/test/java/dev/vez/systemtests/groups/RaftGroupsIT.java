@@ -18,7 +18,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @EnabledOnOs(OS.LINUX)
 class RaftGroupsIT {
 
-  /** Three entries, so that a test that runs in every fourth build gets both libraries. */
+  /** Three entries, so that a test that runs in every eighth build gets both libraries. */
   private static final List<String> LIBRARIES = List.of("jraft", "ratis", "jraft");
 
   @Test
@@ -29,21 +29,21 @@ class RaftGroupsIT {
 
   @Test
   @Tag("long")
-  @Tag("rotation-0")
+  @Tag("rotation-4")
   void shouldServeOtherGroupsWhileOneHasNoMajority() {
     new LostMajority(Rotation.choose(LIBRARIES)).run();
   }
 
   @Test
   @Tag("long")
-  @Tag("rotation-1")
+  @Tag("rotation-5")
   void shouldKeepTheVoteAndTheMessagesOfACrashedSurvivor() {
     new CrashedSurvivor(Rotation.choose(LIBRARIES)).run();
   }
 
   @Test
   @Tag("long")
-  @Tag("rotation-3")
+  @Tag("rotation-7")
   void shouldLoseNothingWhileReplicasMove() {
     new MovingReplicas(Rotation.choose(LIBRARIES)).run();
   }

@@ -11,19 +11,20 @@ import java.net.URISyntaxException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 
 /** Builds the command line of a broker process, and runs small tools. */
 public final class Programs {
 
   private static final Path JAVA_HOME = Path.of(System.getProperty("java.home"));
+
+  /** The CDS archive that the build has trained before the tests; empty if there is none. */
+  private static final String TRAINED_ARCHIVE = System.getProperty("vez.cds.archive", "");
 
   /** A smaller archive is from a process that failed to start. It has almost no classes. */
   private static final long ARCHIVE_BYTES_MIN = 10_000_000;
@@ -82,76 +83,55 @@ public final class Programs {
    * Returns the start of a command that runs Vez, to which the arguments of Vez must be added. It
    * uses the packaged application in integration tests, otherwise the class path of the test. The
    * process ends with this one.
-   *
-   * @param isInCluster nodes of a cluster need many more classes
    */
-  public static List<String> vez(boolean isInCluster, List<String> jvmFlags) {
-    return vez(Release.CURRENT, isInCluster, jvmFlags);
+  public static List<String> vez(List<String> jvmFlags) {
+    return vez(Release.CURRENT, jvmFlags);
   }
 
-  private static List<String> vez(Release release, boolean isInCluster, List<String> jvmFlags) {
-    List<String> command = new ArrayList<>(java());
-    // The first process that stops stores the loaded classes, with which all later ones start.
-    command.add("-XX:+AutoCreateSharedArchive");
-    boolean isTrained = isInCluster || release == Release.BASELINE;
-    Path archive = Path.of("target", release + (isTrained ? "-node.jsa" : "-standalone.jsa"));
-    if (isTrained && !Files.exists(archive) && release.classPath().endsWith(".jar")) {
-      train(release, archive);
+  private static List<String> vez(Release release, List<String> jvmFlags) {
+    List<String> command = java(release);
+    if (release == Release.CURRENT && TRAINED_ARCHIVE.isEmpty()) {
+      // The first process that stops stores the loaded classes, with which all later ones start.
+      File archive = new File("target", "broker.jsa");
+      if (archive.length() < ARCHIVE_BYTES_MIN) {
+        archive.delete();
+      }
+      command.add("-XX:+AutoCreateSharedArchive");
+      command.add("-XX:SharedArchiveFile=" + archive.getAbsolutePath());
     }
-    if (archive.toFile().length() < ARCHIVE_BYTES_MIN) {
-      archive.toFile().delete();
-    }
-    command.add("-XX:SharedArchiveFile=" + archive.toAbsolutePath());
-    command.add("-Xlog:cds*=off");
-    command.add("-Xlog:aot*=off");
     command.addAll(jvmFlags);
-    command.add("-cp");
-    command.add(release.classPath());
-    command.add(DemoNode.class.getName());
+    command.addAll(List.of("-cp", release.classPath(), DemoNode.class.getName()));
     return command;
   }
 
   /**
-   * Creates a class archive for processes that tests mostly kill, and that so never store one. Only
-   * the first caller of all test JVMs does this; the others start without it.
+   * Returns a command that runs a main class of the tests with the client of a release. Arguments
+   * may be added.
    */
-  private static void train(Release release, Path archive) {
-    Path folder = Path.of(archive + ".training").toAbsolutePath();
-    if (!folder.toFile().mkdir()) {
-      return;
-    }
-    Path trained = Path.of(archive + ".new").toAbsolutePath();
-    List<String> command = new ArrayList<>(java());
-    command.addAll(
-        List.of(
-            "-XX:+UseSerialGC",
-            "-XX:ArchiveClassesAtExit=" + trained,
-            "-cp",
-            release.classPath(),
-            "dev.vez.cli.StartUpTraining",
-            folder.toString()));
-    try {
-      Process training =
-          new ProcessBuilder(command)
-              .redirectErrorStream(true)
-              .redirectOutput(Path.of(archive + ".log").toFile())
-              .start();
-      training.onExit().completeOnTimeout(training, 2, TimeUnit.MINUTES).join().destroyForcibly();
-      Files.move(trained, archive, StandardCopyOption.ATOMIC_MOVE);
-    } catch (IOException e) {
-      System.out.println("Brokers start more slowly, because the training run failed: " + e);
-    }
+  public static List<String> client(Release release, Class<?> main) {
+    List<String> command = java(release);
+    String classPath = release.classPath() + File.pathSeparator + testClassPath();
+    command.addAll(List.of("-XX:+UseSerialGC", "-Xmx128m", "-cp", classPath, main.getName()));
+    return command;
   }
 
-  /** Returns the start of a command that runs a JVM. */
-  static List<String> java() {
-    return List.of(
-        JAVA_HOME.resolve("bin/java").toString(),
-        "--enable-native-access=ALL-UNNAMED",
-        "--sun-misc-unsafe-memory-access=allow",
-        "-XX:-UsePerfData",
-        // Most processes end before C2 would pay.
-        "-XX:TieredStopAtLevel=1");
+  /** Returns the start of a command for a JVM whose class path begins with that of the release. */
+  static List<String> java(Release release) {
+    List<String> command =
+        new ArrayList<>(
+            List.of(
+                JAVA_HOME.resolve("bin/java").toString(),
+                "--enable-native-access=ALL-UNNAMED",
+                "--sun-misc-unsafe-memory-access=allow",
+                "-XX:-UsePerfData",
+                "-Xlog:cds*=off",
+                "-Xlog:aot*=off",
+                // Most processes end before C2 would pay.
+                "-XX:TieredStopAtLevel=1"));
+    if (release == Release.CURRENT && !TRAINED_ARCHIVE.isEmpty()) {
+      command.add("-XX:SharedArchiveFile=" + TRAINED_ARCHIVE);
+    }
+    return command;
   }
 
   /** Returns the command for a broker process. */
@@ -161,8 +141,7 @@ public final class Programs {
     flags.add("-XX:+ExplicitGCInvokesConcurrent");
     flags.add("-XX:ErrorFile=" + spec.folder().resolve("hs_err_%p.txt"));
     flags.addAll(spec.jvmFlags());
-    List<String> command =
-        vez(spec.release(), spec.settings().containsKey("cluster.enabled"), flags);
+    List<String> command = vez(spec.release(), flags);
     command.add("server");
     command.add("--config");
     command.add(config.toString());
@@ -213,6 +192,10 @@ public final class Programs {
     } catch (URISyntaxException e) {
       throw new IllegalStateException(e);
     }
+    return testClassPath();
+  }
+
+  private static String testClassPath() {
     return System.getProperty("surefire.test.class.path", System.getProperty("java.class.path"));
   }
 }

@@ -2,7 +2,6 @@ package dev.vez.systemtests.harness;
 
 import java.io.File;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
 
@@ -60,7 +59,7 @@ public enum Release {
   /** Runs a main class like {@link #run}. The baseline's class path includes the simulation. */
   public String runMain(String mainClass, String arguments) {
 
-    List<String> command = new ArrayList<>(Programs.java());
+    List<String> command = Programs.java(this);
     command.addAll(List.of("-cp", classPath(), mainClass));
     command.addAll(List.of(arguments.split(" ", -1)));
     return Programs.run(command);

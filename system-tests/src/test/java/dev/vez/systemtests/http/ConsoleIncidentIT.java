@@ -37,7 +37,7 @@ import org.junit.jupiter.api.io.TempDirDeletionStrategy.IgnoreFailures;
 /** An operator who has nothing but the web console finds the cause of an incident. */
 @Timeout(240)
 @Tag("long")
-@Tag("rotation-2")
+@Tag("rotation-6")
 final class ConsoleIncidentIT {
 
   private static final String QUEUE = "orders";

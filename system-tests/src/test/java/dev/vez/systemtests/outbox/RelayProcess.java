@@ -22,9 +22,9 @@ public final class RelayProcess implements AutoCloseable {
   private final Process process;
 
   public RelayProcess(Postgres postgres, String broker) throws IOException {
-    // Without the class archive, which is meant for brokers.
-    List<String> command = Programs.vez(false, List.of("-Xmx128m", "-XX:+UseSerialGC"));
-    command.removeIf(flag -> flag.contains("SharedArchive"));
+    // Only brokers may create the class archive.
+    List<String> command =
+        Programs.vez(List.of("-XX:-AutoCreateSharedArchive", "-Xmx128m", "-XX:+UseSerialGC"));
     command.addAll(
         List.of(
             "relay",

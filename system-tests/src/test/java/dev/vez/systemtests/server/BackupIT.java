@@ -137,6 +137,7 @@ final class BackupIT extends ClusterProcesses {
   @Test
   @Tag("cluster")
   @Tag("long")
+  @Tag("rotation-0")
   void shouldRestoreWhatWasAcceptedBeforeTheBackupOfALostCluster()
       throws IOException, InterruptedException {
     Path backups = folder.resolve("backups");

@@ -53,7 +53,7 @@ import org.junit.jupiter.api.io.TempDir;
  * chain has a step for every hundred members.
  */
 @Tag("long")
-@Tag("rotation-2")
+@Tag("rotation-6")
 @Tag("cluster")
 final class BatchesAndChainsIT extends ClusterProcesses {
   private static final int MEMBERS = Integer.getInteger("vez.batch.members", 100_000);

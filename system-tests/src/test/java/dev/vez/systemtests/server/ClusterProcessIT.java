@@ -36,7 +36,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("cluster")
 @Timeout(600)
 @Tag("long")
-@Tag("rotation-3")
+@Tag("rotation-7")
 final class ClusterProcessIT extends ClusterProcesses {
 
   /** Payloads of all accepted messages by ID. */

@@ -46,7 +46,7 @@ import org.junit.jupiter.api.Timeout;
 @Tag("cluster")
 @Timeout(300)
 @Tag("long")
-@Tag("rotation-2")
+@Tag("rotation-6")
 final class FailOverStateIT extends ClusterProcesses {
 
   /**

@@ -26,7 +26,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  */
 @Tag("cluster")
 @Tag("long")
-@Tag("rotation-1")
+@Tag("rotation-5")
 @Timeout(400)
 final class GroupRestoreIT extends ClusterProcesses {
 

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Timeout;
 @Tag("cluster")
 @Timeout(300)
 @Tag("long")
-@Tag("rotation-0")
+@Tag("rotation-4")
 final class GrowthIT extends ClusterProcesses {
 
   private static final int MESSAGES = 10_000;

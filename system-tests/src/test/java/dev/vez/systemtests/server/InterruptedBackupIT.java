@@ -149,8 +149,7 @@ final class InterruptedBackupIT {
     List<String> command = new ArrayList<>(List.of("strace", "-f", "-qq", "-y", "-o", "" + trace));
     command.add("--trace=fsync,fdatasync," + String.join(",", STEPS));
     command.addAll(List.of(options));
-    command.addAll(
-        Programs.vez(false, List.of("-XX:-AutoCreateSharedArchive", "-XX:+UseSerialGC")));
+    command.addAll(Programs.vez(List.of("-XX:-AutoCreateSharedArchive", "-XX:+UseSerialGC")));
     return command;
   }
 

@@ -35,7 +35,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 @Timeout(180)
 @Execution(ExecutionMode.CONCURRENT)
 @Tag("long")
-@Tag("rotation-0")
+@Tag("rotation-4")
 class PoisonMessageIT extends SharedBroker {
 
   private static final int MESSAGES = 1_000;

@@ -3,6 +3,8 @@ package dev.vez.systemtests.server;
 import dev.vez.client.BrokerAddress;
 import dev.vez.client.ConsumeOptions;
 import dev.vez.client.Consumer;
+import dev.vez.systemtests.harness.Programs;
+import dev.vez.systemtests.harness.Release;
 import dev.vez.systemtests.harness.TestClient;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -24,18 +26,9 @@ final class PoisonedWorker {
   private PoisonedWorker() {}
 
   static Process start(String broker, String queue, Path log) throws IOException {
-    return new ProcessBuilder(
-            List.of(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-Xmx128m",
-                "-XX:TieredStopAtLevel=1",
-                "-cp",
-                System.getProperty(
-                    "surefire.test.class.path", System.getProperty("java.class.path")),
-                PoisonedWorker.class.getName(),
-                broker,
-                queue,
-                log.toString()))
+    List<String> command = Programs.client(Release.CURRENT, PoisonedWorker.class);
+    command.addAll(List.of(broker, queue, log.toString()));
+    return new ProcessBuilder(command)
         .redirectOutput(ProcessBuilder.Redirect.DISCARD)
         .redirectError(ProcessBuilder.Redirect.DISCARD)
         .start();

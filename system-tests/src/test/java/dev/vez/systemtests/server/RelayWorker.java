@@ -9,13 +9,14 @@ import dev.vez.protos.vez.v1.ReceiveRequest;
 import dev.vez.protos.vez.v1.ReceiveResponse;
 import dev.vez.protos.vez.v1.SettleRequest;
 import dev.vez.protos.vez.v1.VezServiceGrpc;
+import dev.vez.systemtests.harness.Programs;
+import dev.vez.systemtests.harness.Release;
 import dev.vez.systemtests.harness.TestClient;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
@@ -46,20 +47,8 @@ final class RelayWorker {
 
   /** Starts a process with a thread for each element of {@code queues}. */
   static RelayWorker start(List<String> brokers, List<String> queues) throws IOException {
-    List<String> command =
-        new ArrayList<>(
-            List.of(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-Xmx128m",
-                "-XX:TieredStopAtLevel=1",
-                "-XX:+UseSerialGC",
-                "--enable-native-access=ALL-UNNAMED",
-                "--sun-misc-unsafe-memory-access=allow",
-                "-cp",
-                System.getProperty(
-                    "surefire.test.class.path", System.getProperty("java.class.path")),
-                RelayWorker.class.getName(),
-                String.join(",", brokers)));
+    List<String> command = Programs.client(Release.CURRENT, RelayWorker.class);
+    command.add(String.join(",", brokers));
     command.addAll(queues);
     return new RelayWorker(new ProcessBuilder(command).redirectErrorStream(true).start());
   }

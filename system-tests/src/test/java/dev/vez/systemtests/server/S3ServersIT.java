@@ -44,7 +44,7 @@ import software.amazon.awssdk.services.s3.S3Client;
 
 /** Backups with default settings in S3 servers that differ from Amazon's. */
 @Tag("long")
-@Tag("rotation-1")
+@Tag("rotation-5")
 final class S3ServersIT {
 
   private static final String TARGET = "s3://backups/brokers/vez";
@@ -68,7 +68,7 @@ final class S3ServersIT {
             "AWS_EC2_METADATA_DISABLED=true",
             "AWS_CONFIG_FILE=none",
             "AWS_SHARED_CREDENTIALS_FILE=none"));
-    vez.addAll(Programs.vez(false, List.of("-XX:-AutoCreateSharedArchive", "-XX:+UseSerialGC")));
+    vez.addAll(Programs.vez(List.of("-XX:-AutoCreateSharedArchive", "-XX:+UseSerialGC")));
   }
 
   @AfterEach

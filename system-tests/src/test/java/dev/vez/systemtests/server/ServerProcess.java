@@ -54,10 +54,8 @@ final class ServerProcess implements AutoCloseable {
   static ServerProcess start(
       Path dataFolder, int port, Map<String, String> environment, String... args)
       throws IOException {
-    List<String> command =
-        Programs.vez(
-            List.of(args).contains("cluster.enabled=true"),
-            List.of("-Xmx512m", "-XX:+UseSerialGC"));
+    List<String> command = Programs.vez(List.of("-Xmx512m", "-XX:+UseSerialGC"));
+
     command.addAll(
         List.of(
             "server",

@@ -62,7 +62,7 @@ final class TemporaryServerIT {
 
   private Process start(String... wrapper) throws IOException {
     List<String> command = new ArrayList<>(List.of(wrapper));
-    command.addAll(Programs.vez(/* isInCluster= */ false, List.of("-Djava.io.tmpdir=" + folder)));
+    command.addAll(Programs.vez(List.of("-Djava.io.tmpdir=" + folder)));
     // The usual main class of tests would itself end with its parent.
     command.set(command.indexOf(DemoNode.class.getName()), Vez.class.getName());
     command.addAll(List.of("server", "--temporary"));
