@@ -193,7 +193,15 @@ final class ExamplesIT {
     Programs.assumeInstalled("npm");
     copy(EXAMPLES.resolve("grpc"), folder);
     run("npm", "install", "--ignore-scripts", "--no-audit", "--no-fund");
-    check(List.of("node", "producer.mjs"), List.of("node", "worker.mjs"));
+    // Each job lasts until the test sends a line, so that the worker cannot run ahead of it.
+    String worker = Files.readString(folder.resolve("worker.mjs"));
+    String work = "sleep(500, null, { signal })";
+    assertThat(worker).contains(work);
+    Path paced =
+        write(
+            "paced.mjs",
+            worker.replace(work, "new Promise((go) => process.stdin.once('data', go))"));
+    check(List.of("node", "producer.mjs"), List.of("node", paced.toString()));
     checkPings(List.of("node", "worker.mjs"));
     checkForwarding(List.of("node", "forward.mjs"));
   }
@@ -267,12 +275,14 @@ final class ExamplesIT {
       for (String line = output.readLine(); line != null; line = output.readLine()) {
         lines.add(line.strip());
         if (line.equals("started one")) {
-          // Otherwise, the worker could finish all jobs during the TLS handshake of the ack.
-          run("kill", "-STOP", Long.toString(working.pid()));
           ack(sent.replaceFirst("(?s).*published one (\\S+).*", "$1"));
-          run("kill", "-CONT", Long.toString(working.pid()));
         } else if (line.equals("started two")) {
           working.toHandle().destroy();
+        }
+        if (line.startsWith("started ")) {
+          working.outputWriter().append('\n').flush();
+        } else if (line.equals("finished two")) {
+          working.outputWriter().close(); // An open input would keep Node.js running.
         }
       }
       assertThat(working.waitFor(1, TimeUnit.MINUTES)).isTrue();
