@@ -111,6 +111,7 @@ final class DefinitionsIT {
   }
 
   @Test
+  @Tag("rotation-6")
   void shouldExportMoreEntriesThanOneListHolds() throws IOException {
     StringBuilder toml = new StringBuilder("format_version = 1\nconfig.zone = 'eu'\n[queues.q]\n");
     // Each tenant has five entries under Fila's names, which all precede "zone".

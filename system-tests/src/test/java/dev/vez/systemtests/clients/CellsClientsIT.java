@@ -7,7 +7,7 @@ import org.junit.jupiter.api.Tag;
 
 /** Runs the scenarios with two cells. The names of the queues spread them over both cells. */
 @Tag("long")
-@Tag("rotation-2")
+@Tag("rotation-4")
 final class CellsClientsIT extends ClientScenarios {
 
   private final List<VezServer> brokers = new ArrayList<>();

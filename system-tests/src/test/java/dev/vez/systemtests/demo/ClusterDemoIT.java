@@ -50,6 +50,7 @@ final class ClusterDemoIT {
   }
 
   @Test
+  @Tag("rotation-2")
   void shouldFailOverTheQueuesOfAKilledNodeAndLoseNothing() {
     Invocation run = Invocation.of("demo", "--groups");
 
