@@ -113,8 +113,8 @@
   </build>
 
   <profiles>
-    <!-- Trains a class data sharing (CDS) archive, which saves a third of each broker's start-up. That takes half a minute, so
-         it only pays off if all long tests run. It precedes the tests, which would slow it down several times. -->
+    <!-- Trains a class data sharing (CDS) archive, which saves a third of each broker's start-up. Training takes half a
+         minute, so it only pays off for a full run of the long tests. It runs first, so that it does not compete with them for CPU. -->
     <profile>
       <id>cds</id>
       <properties>

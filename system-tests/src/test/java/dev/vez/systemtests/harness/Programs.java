@@ -91,7 +91,7 @@ public final class Programs {
   private static List<String> vez(Release release, List<String> jvmFlags) {
     List<String> command = java(release);
     if (release == Release.CURRENT && TRAINED_ARCHIVE.isEmpty()) {
-      // The first process that stops stores the loaded classes, with which all later ones start.
+      // The first broker to exit writes a CDS archive, which later ones reuse.
       File archive = new File("target", "broker.jsa");
       if (archive.length() < ARCHIVE_BYTES_MIN) {
         archive.delete();
@@ -104,10 +104,7 @@ public final class Programs {
     return command;
   }
 
-  /**
-   * Returns a command that runs a main class of the tests with the client of a release. Arguments
-   * may be added.
-   */
+  /** Returns a mutable command line that runs {@code main} with the release's Java client. */
   public static List<String> client(Release release, Class<?> main) {
     List<String> command = java(release);
     String classPath = release.classPath() + File.pathSeparator + testClassPath();
@@ -115,7 +112,10 @@ public final class Programs {
     return command;
   }
 
-  /** Returns the start of a command for a JVM whose class path begins with that of the release. */
+  /**
+   * Returns the {@code java} executable and the common JVM options, as a mutable list. The JVM only
+   * uses the CDS archive if {@link Release#classPath} comes first on the class path.
+   */
   static List<String> java(Release release) {
     List<String> command =
         new ArrayList<>(
