@@ -3,8 +3,12 @@ package dev.vez.adapters.grpc.server;
 import com.google.protobuf.Empty;
 import dev.vez.adapters.grpc.connection.Connections;
 import io.grpc.Attributes;
+import io.grpc.CallOptions;
 import io.grpc.Channel;
+import io.grpc.ClientCall;
+import io.grpc.ClientInterceptor;
 import io.grpc.ClientInterceptors;
+import io.grpc.ForwardingClientCall.SimpleForwardingClientCall;
 import io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
 import io.grpc.Grpc;
 import io.grpc.HandlerRegistry;
@@ -28,6 +32,8 @@ import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.locks.ReadWriteLock;
+import java.util.concurrent.locks.ReentrantReadWriteLock;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -49,6 +55,12 @@ final class InProcessServer implements AutoCloseable {
   private final @Nullable ServerTransportFilter certificates;
   private final Server server;
   private final ManagedChannel channel;
+
+  /**
+   * Keeps {@link #close} from running while a call starts. gRPC's in-process transport would
+   * terminate without waiting for that call, which would then fail with a NullPointerException.
+   */
+  private final ReadWriteLock starting = new ReentrantReadWriteLock();
 
   /**
    * @param interceptors interceptors for every call, outermost first
@@ -100,13 +112,37 @@ final class InProcessServer implements AutoCloseable {
     Metadata headers = new Metadata();
     headers.put(CLIENT, connection);
     return ClientInterceptors.intercept(
-        channel, MetadataUtils.newAttachHeadersInterceptor(headers));
+        channel, new GuardedStart(), MetadataUtils.newAttachHeadersInterceptor(headers));
   }
 
   @Override
   public void close() {
-    channel.shutdownNow();
-    server.shutdownNow();
+    starting.writeLock().lock();
+    try {
+      channel.shutdownNow();
+      server.shutdownNow();
+    } finally {
+      starting.writeLock().unlock();
+    }
+  }
+
+  private final class GuardedStart implements ClientInterceptor {
+
+    @Override
+    public <Q, A> ClientCall<Q, A> interceptCall(
+        MethodDescriptor<Q, A> method, CallOptions options, Channel next) {
+      return new SimpleForwardingClientCall<>(next.newCall(method, options)) {
+        @Override
+        public void start(Listener<A> listener, Metadata headers) {
+          starting.readLock().lock();
+          try {
+            super.start(listener, headers);
+          } finally {
+            starting.readLock().unlock();
+          }
+        }
+      };
+    }
   }
 
   /** Replaces the in-process connection's attributes with the client connection's. */
