@@ -51,6 +51,7 @@ public final class Logs {
     root.detachAndStopAllAppenders();
     root.addAppender(console);
     root.setLevel(Level.WARN);
+    context.addTurboFilter(new RoutineErrorFilter());
     context.addTurboFilter(new DuplicateLogFilter(System::nanoTime));
     context.getLogger("dev.vez").setLevel(Level.convertAnSLF4JLevel(level));
     // gRPC uses java.util.logging.
