@@ -1,34 +1,53 @@
 package dev.vez.cli.demo;
 
 import java.io.IOException;
+import java.net.DatagramSocket;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * Finds free loopback ports for processes that will be started later. Avoids the range that the
- * operating system uses for outgoing connections: a cluster has many, and one of them could take
- * the port in the meantime.
+ * Reserves loopback TCP ports for servers that will be started later, or restarted. The ports are
+ * below the ephemeral range, so the operating system does not assign them in the meantime. A UDP
+ * socket with the same number keeps other processes that use this class from choosing them.
  */
 public final class LoopbackPorts {
 
   private static final int MIN = 18_000;
   private static final int COUNT = 14_000;
 
-  /** Counts up from a random port, so that two programs rarely try the same ones. */
   private static final AtomicInteger NEXT =
       new AtomicInteger(ThreadLocalRandom.current().nextInt(COUNT));
 
+  /** Held until the process exits. */
+  private static final Queue<DatagramSocket> RESERVATIONS = new ConcurrentLinkedQueue<>();
+
   private LoopbackPorts() {}
 
-  /** Returns a port that is free on all addresses. */
+  /**
+   * Reserves a port that is free on all addresses, until this process exits.
+   *
+   * @throws IllegalStateException if there is none
+   */
   public static int free() {
-    while (true) {
+    for (int tries = 0; tries < COUNT; tries++) {
       int port = MIN + Math.floorMod(NEXT.getAndIncrement(), COUNT);
-      if (isFree(port)) {
+      if (reserve(port) && isFree(port)) {
         return port;
       }
+    }
+    throw new IllegalStateException("No port from " + MIN + " to " + (MIN + COUNT) + " is free");
+  }
+
+  private static boolean reserve(int port) {
+    try {
+      return RESERVATIONS.add(new DatagramSocket(port, InetAddress.getLoopbackAddress()));
+    } catch (IOException taken) {
+      return false;
     }
   }
 
