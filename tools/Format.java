@@ -11,20 +11,21 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 
 /**
  * Checks or fixes the format of every Java file of the repository: {@code Format check|fix ROOT}.
  *
  * <p>It is a program of its own, run in source form on JDK 25, because google-java-format uses the
- * parser of the JDK it runs on and Maven itself may run on an older one. The build runs it once for
- * the whole tree.
+ * parser of the JDK it runs on and Maven itself may run on an older one. {@code mvn -Pchecks} runs
+ * it once for the whole tree.
  */
 final class Format {
 
   /** A type annotation belongs next to its type. google-java-format does not move it there. */
   private static final Pattern ANNOTATION_BEFORE_MODIFIERS =
       Pattern.compile("@Nullable\\s+(((public|protected|private|static|final|abstract)\\s+)+)");
+
+  private static final Pattern IGNORED_FOLDER = Pattern.compile("\\..*|target|node_modules");
 
   private Format() {}
 
@@ -63,21 +64,19 @@ final class Format {
     }
   }
 
-  /** Returns those in {@code tools}, and in {@code src} of each module. */
-  private static List<Path> javaFiles(Path root) throws IOException {
+  /** Returns all Java files but those that a build has generated or downloaded. */
+  private static List<Path> javaFiles(Path folder) throws IOException {
     List<Path> files = new ArrayList<>();
-    try (DirectoryStream<Path> folders = Files.newDirectoryStream(root, Files::isDirectory)) {
-      for (Path folder : folders) {
-        Path module = folder.endsWith("clients") ? folder.resolve("java") : folder;
-        Path sources = folder.endsWith("tools") ? folder : module.resolve("src");
-        if (Files.isDirectory(sources)) {
-          try (Stream<Path> each = Files.walk(sources)) {
-            each.filter(file -> file.toString().endsWith(".java")).forEach(files::add);
-          }
+    try (DirectoryStream<Path> entries = Files.newDirectoryStream(folder)) {
+      for (Path entry : entries) {
+        String name = entry.getFileName().toString();
+        if (name.endsWith(".java")) {
+          files.add(entry);
+        } else if (Files.isDirectory(entry) && !IGNORED_FOLDER.matcher(name).matches()) {
+          files.addAll(javaFiles(entry));
         }
       }
     }
-    files.sort(null);
     return files;
   }
 }
