@@ -67,22 +67,27 @@
     <vez.jvm.flags>--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow</vez.jvm.flags>
     <!-- check or fix -->
     <vez.format>check</vez.format>
-    <vez.checks.skip>false</vez.checks.skip>
+    <!-- The profile "checks" turns these on. -->
+    <vez.format.skip>true</vez.format.skip>
+    <enforcer.skip>true</enforcer.skip>
     <!-- Most test JVMs live too briefly for C2 to pay. -->
     <vez.test.jvm>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC</vez.test.jvm>
     <!-- Read by surefire and failsafe. -->
     <argLine>${vez.jvm.flags} -Xmx768m ${vez.test.jvm}</argLine>
     <!-- Only classes with @Execution(CONCURRENT), whose tests mostly wait, run several methods at a time. -->
+    <vez.test.parallel>true</vez.test.parallel>
     <vez.test.settings>
       jqwik.database =
       jqwik.reporting.onlyfailures = true
+      junit.jupiter.extensions.autodetection.enabled = true
       junit.jupiter.execution.timeout.thread.mode.default = SEPARATE_THREAD
-      junit.jupiter.execution.parallel.enabled = true
+      junit.jupiter.execution.parallel.enabled = ${vez.test.parallel}
       junit.jupiter.execution.parallel.config.executor-service = WORKER_THREAD_POOL
       junit.jupiter.execution.parallel.config.strategy = fixed
       junit.jupiter.execution.parallel.config.fixed.parallelism = 3
     </vez.test.settings>
-    <excludedGroups>long,soak</excludedGroups>
+    <!-- The tier that runs: the tests without a tag. See "Tests" in CONTRIBUTING.md. -->
+    <groups>none()</groups>
     <trimStackTrace>false</trimStackTrace>
     <!-- Modules and libraries that a module may not use, and its exceptions. Tests may use any. -->
     <vez.banned>dev.vez:*, io.grpc:*, org.rocksdb:*, org.luaj:*, org.apache.ratis:*, com.alipay.sofa:*</vez.banned>
@@ -672,9 +677,6 @@
             </includes>
             <!-- Tests provoke errors, whose messages would hide those of a failure. -->
             <redirectTestOutputToFile>true</redirectTestOutputToFile>
-            <!-- Most tests of real processes wait more than they compute. -->
-            <forkCount>2</forkCount>
-            <!-- Begins with the longest tests, so that no process waits long for the others at the end. -->
             <runOrder>alphabetical</runOrder>
             <properties>
               <configurationParameters>${vez.test.settings}</configurationParameters>
@@ -687,9 +689,6 @@
           <configuration>
             <!-- Tests provoke errors, whose messages would hide those of a failure. -->
             <redirectTestOutputToFile>true</redirectTestOutputToFile>
-            <!-- Most tests of real processes wait more than they compute. -->
-            <forkCount>2</forkCount>
-            <!-- Begins with the longest tests, so that no process waits long for the others at the end. -->
             <runOrder>alphabetical</runOrder>
             <properties>
               <configurationParameters>${vez.test.settings}</configurationParameters>
@@ -888,7 +887,7 @@
               <goal>copy</goal>
             </goals>
             <configuration>
-              <skip>${vez.checks.skip}</skip>
+              <skip>${vez.format.skip}</skip>
               <artifactItems>
                 <artifactItem>
                   <groupId>com.google.googlejavaformat</groupId>
@@ -915,7 +914,7 @@
               <goal>exec</goal>
             </goals>
             <configuration>
-              <skip>${vez.checks.skip}</skip>
+              <skip>${vez.format.skip}</skip>
               <executable>java</executable>
               <arguments>
                 <argument>-XX:TieredStopAtLevel=1</argument>
@@ -952,8 +951,8 @@
   </build>
 
   <profiles>
-    <!-- mvn -Dquickly ...: compile and package only. It builds in target/quick, so that it never
-         leaves behind classes which the checked build would take for its own. -->
+    <!-- mvn -Dquickly ...: compile and package only. It builds in target/quick, so that it does
+         not disturb a build with tests. -->
     <profile>
       <id>quickly</id>
       <activation>
@@ -963,11 +962,9 @@
       </activation>
       <properties>
         <vez.target>${project.basedir}/target/quick</vez.target>
-        <!-- Without Error Prone a later JDK will do. -->
+        <!-- Only the tests and checks are tied to one JDK. -->
         <vez.jdk.range>[25,)</vez.jdk.range>
         <maven.test.skip>true</maven.test.skip>
-        <enforcer.skip>true</enforcer.skip>
-        <vez.checks.skip>true</vez.checks.skip>
       </properties>
     </profile>
 
@@ -979,23 +976,33 @@
       </modules>
     </profile>
 
-    <!-- mvn -Plong verify: also the tests that are slow or need other programs. With -Dgroups=long, only those. -->
+    <!-- A test that is selected by its name runs whatever its tier. -->
     <profile>
-      <id>long</id>
+      <id>selected-tests</id>
+      <activation>
+        <property>
+          <name>test</name>
+        </property>
+      </activation>
       <properties>
-        <excludedGroups>soak</excludedGroups>
+        <groups />
+      </properties>
+    </profile>
+    <profile>
+      <id>selected-integration-tests</id>
+      <activation>
+        <property>
+          <name>it.test</name>
+        </property>
+      </activation>
+      <properties>
+        <!-- Otherwise, the unit tests of all tiers would run. -->
+        <skipTests>true</skipTests>
+        <groups />
       </properties>
     </profile>
 
-    <!-- mvn -Psoak verify: all tests, also those that take hours. With -Dgroups=soak, only those. -->
-    <profile>
-      <id>soak</id>
-      <properties>
-        <excludedGroups />
-      </properties>
-    </profile>
-
-    <!-- mvn -Pfuzz -DskipTests verify -pl adapters-luaj,adapters-grpc -am: lets Jazzer look for inputs that break the
+    <!-- mvn -Pfuzz -DskipTests -DskipITs verify -pl adapters-luaj,adapters-grpc -am: lets Jazzer look for inputs that break the
          fuzz targets, 60 seconds each. What it finds is in target/fuzz of the module, and fails the build. -->
     <profile>
       <id>fuzz</id>
@@ -1106,15 +1113,40 @@
       </build>
     </profile>
 
-    <!-- Error Prone, NullAway and -Xlint: on unless -Dquickly. -->
+    <!-- mvn -Pchecks verify: also Error Prone, NullAway, -Xlint, the enforcer and the formatter. -->
     <profile>
-      <id>checked</id>
-      <activation>
-        <property>
-          <name>!quickly</name>
-        </property>
-      </activation>
+      <id>checks</id>
+      <properties>
+        <vez.format.skip>false</vez.format.skip>
+        <enforcer.skip>false</enforcer.skip>
+      </properties>
       <build>
+        <plugins>
+          <!-- The compiler would not check classes that are up to date. -->
+          <plugin>
+            <artifactId>maven-clean-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>delete-unchecked-classes</id>
+                <phase>initialize</phase>
+                <goals>
+                  <goal>clean</goal>
+                </goals>
+                <configuration>
+                  <excludeDefaultDirectories>true</excludeDefaultDirectories>
+                  <filesets>
+                    <fileset>
+                      <directory>${project.build.outputDirectory}</directory>
+                    </fileset>
+                    <fileset>
+                      <directory>${project.build.testOutputDirectory}</directory>
+                    </fileset>
+                  </filesets>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
         <pluginManagement>
           <plugins>
             <plugin>

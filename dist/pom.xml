@@ -18,6 +18,8 @@
     <vez.banned>dev.vez:vez-simulation, dev.vez:vez-ports-testing</vez.banned>
     <!-- -Dquickly skips the tests of the other modules, but a release artifact is always tested. -->
     <maven.test.skip>false</maven.test.skip>
+    <groups />
+    <vez.dist.wheelsOnly>false</vez.dist.wheelsOnly>
     <vez.dist.name>vez-${project.version}</vez.dist.name>
     <!-- From where the Homebrew formula downloads the archive. -->
     <vez.dist.url>file://${project.build.directory}</vez.dist.url>
@@ -244,6 +246,7 @@
             <configuration>
               <executable>java</executable>
               <arguments>
+                <argument>-DwheelsOnly=${vez.dist.wheelsOnly}</argument>
                 <argument>${project.basedir}/../tools/Packages.java</argument>
                 <argument>${project.basedir}/..</argument>
                 <argument>${project.build.directory}</argument>
@@ -536,4 +539,16 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <!-- For CI: builds only the archives and the wheels, in half the time of all packages. -->
+    <profile>
+      <id>archives-and-wheels</id>
+      <properties>
+        <jdeb.skip>true</jdeb.skip>
+        <jib.skip>true</jib.skip>
+        <vez.dist.wheelsOnly>true</vez.dist.wheelsOnly>
+      </properties>
+    </profile>
+  </profiles>
 </project>

@@ -16,8 +16,6 @@
 
   <properties>
     <vez.allowed>dev.vez:vez-domain, dev.vez:vez-ports, dev.vez:vez-ports-testing, dev.vez:vez-engine</vez.allowed>
-    <!-- Tests run the same code for minutes, so C2 pays. -->
-    <vez.test.jvm>-XX:+UseSerialGC</vez.test.jvm>
   </properties>
 
   <dependencies>
@@ -59,7 +57,7 @@
         <configuration>
           <!-- They use all cores by themselves, and one JVM compiles the simulation only once. -->
           <forkCount>1</forkCount>
-          <!-- They print which seeds and mutants they run. -->
+          <!-- They print which seeds they run. -->
           <redirectTestOutputToFile>false</redirectTestOutputToFile>
         </configuration>
       </plugin>

@@ -14,6 +14,11 @@
   <name>Vez system tests</name>
   <description>Tests of whole brokers and clusters, and of the architecture. It has no product code.</description>
 
+  <properties>
+    <!-- Test classes that run at a time. They often wait for processes, elections and leases. -->
+    <vez.forks>2</vez.forks>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>dev.vez</groupId>
@@ -83,38 +88,16 @@
     <plugins>
       <plugin>
         <artifactId>maven-failsafe-plugin</artifactId>
-        <executions>
-          <execution>
-            <id>integration-tests</id>
-            <configuration>
-              <excludes>
-                <exclude>dev/vez/systemtests/isolation/*</exclude>
-              </excludes>
-              <!-- They wait for processes, elections and leases. -->
-              <forkCount>3</forkCount>
-            </configuration>
-          </execution>
-          <!-- These measure how long others wait during an attack, so fewer run at a time. -->
-          <execution>
-            <id>isolation-tests</id>
-            <goals>
-              <goal>integration-test</goal>
-            </goals>
-            <configuration>
-              <includes>
-                <include>dev/vez/systemtests/isolation/*IT.java</include>
-              </includes>
-              <runOrder>reversealphabetical</runOrder>
-            </configuration>
-          </execution>
-        </executions>
+        <configuration>
+          <forkCount>${vez.forks}</forkCount>
+        </configuration>
       </plugin>
     </plugins>
   </build>
 
   <profiles>
     <!-- Trains a class data sharing (CDS) archive, which saves a third of each broker's start-up. Training takes half a
-         minute, so it only pays off for a full run of the long tests. It runs first, so that it does not compete with them for CPU. -->
+         minute, so it only pays off if many tests start processes. It runs first, so that it does not compete with them for CPU. -->
     <profile>
       <id>cds</id>
       <properties>
@@ -173,28 +156,6 @@
                 <vez.cds.archive>${vez.cds.folder}/vez.jsa</vez.cds.archive>
               </systemPropertyVariables>
             </configuration>
-          </plugin>
-        </plugins>
-      </build>
-    </profile>
-    <!-- -Dit.test replaces the includes and excludes of both executions, so both would run the test. -->
-    <profile>
-      <id>selected-tests</id>
-      <activation>
-        <property>
-          <name>it.test</name>
-        </property>
-      </activation>
-      <build>
-        <plugins>
-          <plugin>
-            <artifactId>maven-failsafe-plugin</artifactId>
-            <executions>
-              <execution>
-                <id>isolation-tests</id>
-                <phase>none</phase>
-              </execution>
-            </executions>
           </plugin>
         </plugins>
       </build>

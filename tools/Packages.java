@@ -15,7 +15,8 @@ import java.util.stream.Stream;
 /**
  * Builds what package registries get: {@code Packages ROOT TARGET VERSION TIME URL JSPECIFY}. The
  * clients of Java, Python and Node.js, the starter for Spring Boot, the broker ({@link
- * ServerPackages}), a Homebrew formula, and the checksums of all packages.
+ * ServerPackages}), a Homebrew formula, and the checksums of all packages. With {@code
+ * -DwheelsOnly=true}, only the two wheels.
  *
  * <p>It runs in source form on the JDK of the toolchain, because it needs its tools.
  *
@@ -29,9 +30,13 @@ record Packages(Path root, Path target, String version, String time) {
       throws IOException, InterruptedException, NoSuchAlgorithmException {
     Packages packages = of(args);
     var server = new ServerPackages(packages, ServerPackages.Platform.current());
+    packages.packPython();
+    if (Boolean.getBoolean("wheelsOnly")) {
+      server.packPython(server.install());
+      return;
+    }
     server.build();
     packages.bundleForMavenCentral(Path.of(args[5]), server);
-    packages.packPython();
     packages.packTarball(packages.root.resolve("clients/node"));
     packages.writeFormula(args[4]);
     packages.writeChecksums();

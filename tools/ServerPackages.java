@@ -80,7 +80,7 @@ record ServerPackages(Packages packages, Platform platform) {
   }
 
   /** Returns a folder with the launcher, the jars, the licenses and a Java runtime. */
-  private Path install() throws IOException, InterruptedException {
+  Path install() throws IOException, InterruptedException {
     String name = "vez-" + packages.version();
     Path home = packages.empty("server/home");
     List<String> tar = new ArrayList<>(List.of("tar", "-xzf", target(name + ".tar.gz")));
@@ -132,7 +132,7 @@ record ServerPackages(Packages packages, Platform platform) {
     return minor;
   }
 
-  private void packPython(Path home) throws IOException, InterruptedException {
+  void packPython(Path home) throws IOException, InterruptedException {
     Path folder = template("python");
     String tag = platform.wheelTag().formatted(glibcMinor(home));
     Files.writeString(folder.resolve("setup.cfg"), "[bdist_wheel]\nplat_name = " + tag + "\n");

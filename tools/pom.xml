@@ -13,7 +13,7 @@
   <artifactId>vez-summary</artifactId>
   <packaging>pom</packaging>
   <name>Vez summary</name>
-  <description>Ends the build by listing the tests that were skipped.</description>
+  <description>Ends the build with a summary of its times and tests.</description>
 
   <properties>
     <enforcer.skip>true</enforcer.skip>
@@ -42,7 +42,7 @@
         <artifactId>exec-maven-plugin</artifactId>
         <executions>
           <execution>
-            <id>skipped-tests</id>
+            <id>summary</id>
             <phase>verify</phase>
             <goals>
               <goal>exec</goal>
@@ -51,10 +51,10 @@
               <skip>${maven.test.skip}</skip>
               <executable>java</executable>
               <arguments>
-                <argument>${project.basedir}/SkippedTests.java</argument>
+                <argument>-XX:TieredStopAtLevel=1</argument>
+                <argument>${project.basedir}/BuildSummary.java</argument>
                 <argument>${project.basedir}/..</argument>
                 <argument>${maven.build.timestamp}</argument>
-                <argument>${excludedGroups}</argument>
               </arguments>
             </configuration>
           </execution>

@@ -7,7 +7,7 @@ on:
   workflow_call:
     inputs:
       steps:
-        description: Steps of .ci/run, separated by spaces
+        description: Arguments of .ci/run, separated by spaces
         type: string
         required: true
       timeout-minutes:
@@ -34,8 +34,6 @@ jobs:
       - uses: actions/checkout@v5
         with:
           persist-credentials: false
-          # tools/baseline builds an earlier commit.
-          fetch-depth: 0
       # In a container, the checkout belongs to another user.
       - run: git config --global --add safe.directory "$PWD"
       - uses: actions/setup-java@v5
@@ -79,5 +77,7 @@ jobs:
           name: reports ${{ inputs.steps }}
           path: |
             **/target/**/*-reports
+            system-tests/target/brokers/**/*.log
+            system-tests/target/brokers/**/history*.txt
             */target/fuzz/crash-*
             */target/fuzz/timeout-*

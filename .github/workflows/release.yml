@@ -8,11 +8,17 @@ permissions:
   contents: read
 
 jobs:
-  build:
+  test:
     uses: ./.github/workflows/ci.yml
     with:
       steps: ""
-      timeout-minutes: 120
+      timeout-minutes: 90
+
+  build:
+    uses: ./.github/workflows/ci.yml
+    with:
+      steps: nightly packages
+      timeout-minutes: 90
       release: true
 
   server:
@@ -52,7 +58,7 @@ jobs:
             dist/target/quick/vez_server-*
 
   publish:
-    needs: server
+    needs: [test, server]
     runs-on: ubuntu-24.04
     timeout-minutes: 60
     environment: release

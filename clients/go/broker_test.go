@@ -95,6 +95,11 @@ func must(t testing.TB, err error) {
 	}
 }
 
+// isLate reports a response time above the limit, but only with RESPONSE_TIMES=1, because a busy machine can exceed any limit.
+func isLate(start time.Time, limit time.Duration) bool {
+	return os.Getenv("RESPONSE_TIMES") != "" && time.Since(start) > limit
+}
+
 func holdsSoon(condition func() bool) bool {
 	for end := time.Now().Add(patience); time.Now().Before(end); time.Sleep(10 * time.Millisecond) {
 		if condition() {

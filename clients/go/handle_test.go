@@ -44,10 +44,9 @@ func TestCancelledJobStopsBeforeItsNextExtensionAndPublishesNothing(t *testing.T
 	published := publishMessage(t, vez.NewMessage(queue, nil, vez.WithHandle(true)))
 	consume(t, broker.Client, queue, 1, func(ctx context.Context, job *vez.Job) error {
 		broker.Client.Cancel(background, published)
-		select {
-		case <-ctx.Done():
-		case <-time.After(3 * time.Second):
-			t.Error("Expected the stop signal")
+		start := time.Now()
+		if <-ctx.Done(); isLate(start, 3*time.Second) {
+			t.Error("Expected the stop signal before the next extension")
 		}
 		return job.Then(vez.NewMessage(queue, "next"))
 	})

@@ -185,9 +185,11 @@ func TestMessageWhoseAnswerWasLostIsStoredOnce(t *testing.T) {
 
 func TestTimeoutBoundsTheWholeCall(t *testing.T) {
 	queue, proxy := newQueue(t), newProxy(t)
-	publish(t, newClient(t, vez.Options{}), queue, "warms the broker up")
 	connected := newClient(t, vez.Options{Address: proxy.address, Timeout: 2 * time.Second})
-	publish(t, connected, queue, "connects")
+	await(t, "a connection", func() bool {
+		_, err := connected.Publish(background, vez.NewMessage(queue, nil))
+		return err == nil
+	})
 	proxy.isSilent.Store(true)
 	for expected, client := range map[string]*vez.Client{
 		"OUTCOME_UNKNOWN": connected,
@@ -195,8 +197,8 @@ func TestTimeoutBoundsTheWholeCall(t *testing.T) {
 	} {
 		start := time.Now()
 		_, err := client.Publish(background, vez.NewMessage(queue, nil))
-		if took := time.Since(start); !errors.Is(err, context.DeadlineExceeded) || reason(err) != expected || took > 4*time.Second {
-			t.Errorf("Expected a timeout with the reason %q, but got %v after %s", expected, err, took)
+		if !errors.Is(err, context.DeadlineExceeded) || reason(err) != expected || isLate(start, 4*time.Second) {
+			t.Errorf("Expected a timeout with the reason %q, but got %v after %s", expected, err, time.Since(start))
 		}
 	}
 }

@@ -4,7 +4,6 @@ import (
 	"context"
 	"encoding/json"
 	"math"
-	"net"
 	"reflect"
 	"strings"
 	"testing"
@@ -83,15 +82,13 @@ func TestEmptyListRemovesTheLastSharedLimit(t *testing.T) {
 }
 
 func TestCallsSayWhyTheyWait(t *testing.T) {
-	listener, err := net.Listen("tcp", "127.0.0.1:0")
-	must(t, err)
-	must(t, listener.Close())
-	address := listener.Addr().String()
+	t.Parallel()
+	const address = "127.0.0.1:2" // Nothing listens there.
 	client := newClient(t, vez.Options{Address: address, Timeout: 4 * time.Second})
 	if client.DeclareQueue(context.Background(), "orders", vez.Settings{}) == nil {
 		t.Error("Expected an error")
 	}
-	if _, err = client.Publish(context.Background(), vez.NewMessage("orders", "")); err == nil {
+	if _, err := client.Publish(context.Background(), vez.NewMessage("orders", "")); err == nil {
 		t.Error("Expected an error")
 	}
 	if count := warnings("No broker is available", address); count != 2 {

@@ -7,11 +7,12 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { runInNewContext } from 'node:vm';
 import { Client, Message, jobType } from 'vez-client';
 import {
+  assertResponseTime,
+  CLOSED_PORT,
   call,
   clientOf,
   createQueue,
   depth,
-  freePort,
   logOf,
   messagesOf,
   program,
@@ -352,16 +353,18 @@ test('gives up in time if the broker does not answer, and never sends the messag
   const timesOut = async (promise, expected) => {
     const start = performance.now();
     await assert.rejects(promise, expected);
-    assert.ok(performance.now() - start < 4_500);
+    assertResponseTime(start, 4_500);
   };
-  await client.publish(queue, 'first');
+  // On a busy machine, these may time out too.
+  const publish = (text) => until(() => client.publish(queue, text, { idempotencyKey: text }).catch(() => false));
+  await publish('first');
   proxy.isSilent = true;
   await timesOut(client.publish(queue, 'written'), { reason: 'OUTCOME_UNKNOWN' });
   await timesOut(client.publish(queue, 'not written'), { code: 'DEADLINE_EXCEEDED', reason: '' });
   await timesOut(client.cancel(queue, 'name'), { code: 'DEADLINE_EXCEEDED' });
   proxy.isSilent = false;
   proxy.reset();
-  await client.publish(queue, 'last');
+  await publish('last');
   assert.deepEqual(texts(await take(queue, 2)), ['first', 'last']);
 });
 
@@ -393,19 +396,23 @@ test('sends all messages of a script that neither waits nor closes, and lets it 
   await once(child.stdout, 'data');
   const start = performance.now();
   assert.equal(await child.status, 0);
-  assert.ok(performance.now() - start < 5_000);
+  assertResponseTime(start, 5_000);
   assert.equal(child.log, '');
   assert.equal(await depth(queue), 1_000);
 });
 
-test('lets a script end whose broker never answers', { timeout: 15_000 }, async (t) => {
-  const proxy = await proxyOf(t);
-  proxy.isSilent = true;
-  const source = `await new Client({ timeoutMs: 300 }).publish('q', 'x').catch((error) => console.log(error.code));`;
-  const child = program(t, source, { VEZ_ADDR: proxy.address });
-  assert.equal(await child.status, 0);
-  assert.equal(child.out, 'DEADLINE_EXCEEDED\n');
-});
+test(
+  'lets a script end whose broker never answers',
+  { timeout: process.env.RESPONSE_TIMES ? 15_000 : 120_000 },
+  async (t) => {
+    const proxy = await proxyOf(t);
+    proxy.isSilent = true;
+    const source = `await new Client({ timeoutMs: 300 }).publish('q', 'x').catch((error) => console.log(error.code));`;
+    const child = program(t, source, { VEZ_ADDR: proxy.address });
+    assert.equal(await child.status, 0);
+    assert.equal(child.out, 'DEADLINE_EXCEEDED\n');
+  },
+);
 
 test('leaves a failure that nobody awaits to Node.js, which reports it', async (t) => {
   const child = program(t, `const client = new Client(); client.publish('missing', 'x'); await client.close();`);
@@ -421,7 +428,7 @@ test('warns if the process exits with unconfirmed messages', async (t) => {
 
 test('ignores proxy and TLS variables for a plain loopback address', async (t) => {
   const queue = await createQueue();
-  const proxy = `http://127.0.0.1:${await freePort()}`;
+  const proxy = `http://127.0.0.1:${CLOSED_PORT}`;
   const { port } = new URL(process.env.VEZ_ADDR);
   const child = program(
     t,
@@ -450,7 +457,7 @@ test('warns about an API key that leaves the machine in clear text', (t) => {
 });
 
 test('says why a call waits', async (t) => {
-  const [port, warnings] = [await freePort(), []];
+  const [port, warnings] = [CLOSED_PORT, []];
   const logger = { warn: (text) => warnings.push(text) };
   const client = clientOf(t, { address: `127.0.0.1:${port}`, timeoutMs: 4_000, logger });
   await Promise.all([assert.rejects(client.declareQueue('orders')), assert.rejects(client.publish('orders', ''))]);
@@ -460,7 +467,7 @@ test('says why a call waits', async (t) => {
 
 test('an admin change fails over from a node that is down', async (t) => {
   const queue = await createQueue();
-  const address = `${process.env.VEZ_ADDR},127.0.0.1:${await freePort()}`;
+  const address = `${process.env.VEZ_ADDR},127.0.0.1:${CLOSED_PORT}`;
   // The first node is random.
   for (let i = 0; i < 10; i++) {
     assert.deepEqual(await clientOf(t, { address }).admin.purgeMessages({ queue }), { purged: 0 });

@@ -2,10 +2,12 @@
 
 import base64
 import json
+import os
 import signal
 import socket
 import struct
 import subprocess
+import sys
 import threading
 import time
 import urllib.request
@@ -15,6 +17,8 @@ from contextlib import suppress
 import vez
 
 PATIENCE = 30
+
+_reservations = []
 
 
 def wait_until(condition):
@@ -34,9 +38,25 @@ def throw(error):
     raise error
 
 
-def free_port():
-    with socket.create_server(("127.0.0.1", 0)) as server:
-        return server.getsockname()[1]
+def assert_response_time(started, seconds):
+    """Only applies with RESPONSE_TIMES=1, because a busy machine can exceed any bound."""
+    if os.environ.get("RESPONSE_TIMES"):
+        assert time.monotonic() - started < seconds
+
+
+def reserved_port():
+    """Returns a port that refuses connections until a server with SO_REUSEADDR binds it.
+
+    On Linux, a socket that is bound but never listens keeps the kernel from giving its port to anyone else.
+    """
+    reservation = socket.socket()
+    _reservations.append(reservation)
+    reservation.setsockopt(socket.SOL_SOCKET, socket.SO_REUSEADDR, 1)
+    reservation.bind(("127.0.0.1", 0))
+    port = reservation.getsockname()[1]
+    if sys.platform != "linux":
+        reservation.close()
+    return port
 
 
 def http(url, body=None):

@@ -9,7 +9,7 @@ import time
 from concurrent.futures import Future
 
 import pytest
-from harness import PATIENCE, free_port, messages_for, throw, wait_until
+from harness import PATIENCE, assert_response_time, messages_for, reserved_port, throw, wait_until
 
 import vez
 
@@ -128,11 +128,11 @@ def test_publishing_does_not_block_the_loop(run):
         publishing = asyncio.ensure_future(client.publish_all(messages_for("q", [bytes(20_000_000)] * 2)))
         started = time.monotonic()
         await asyncio.sleep(0.01)
-        assert time.monotonic() - started < 2
+        assert_response_time(started, 2)
         with pytest.raises(vez.VezError, match="not confirmed"):
             await publishing
 
-    run(test, address=f"localhost:{free_port()}", timeout=3)
+    run(test, address=f"localhost:{reserved_port()}", timeout=3)
 
 
 def test_handler_may_close_the_client(run, broker, queue):

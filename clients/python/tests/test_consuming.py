@@ -203,7 +203,7 @@ def test_handler_may_end_run_in_another_thread(broker, client, queue, method):
     consumer = client.consume(queue, handle)
     client.publish_all(messages_for(queue, [b"first", b"second"]))
     with ThreadPoolExecutor(1) as thread:
-        thread.submit(client.run).result(15)
+        thread.submit(client.run).result(PATIENCE)
     assert broker.depth(queue) == 1
     assert broker.take(queue + ".dlq")[0] == b"still possible"
 

@@ -26,7 +26,7 @@ from django.tasks import TaskResultStatus, default_task_backend, signals, task
 from django.tasks.exceptions import TaskResultDoesNotExist
 from django.test import override_settings
 from django.utils import timezone
-from harness import free_port, wait_until
+from harness import reserved_port, wait_until
 
 import vez
 
@@ -415,7 +415,7 @@ def test_worker_reloads_and_stops_its_tasks_after_the_shutdown_timeout(python, q
 def postgres():
     """The port of a temporary PostgreSQL, which refuses to run as root."""
     initdb = max(glob.glob("/usr/lib/postgresql/*/bin/initdb"), default=shutil.which("initdb"))
-    programs, port = os.path.dirname(initdb), free_port()
+    programs, port = os.path.dirname(initdb), reserved_port()
     user = "nobody" if os.getuid() == 0 else getpass.getuser()
     prefix = ["setpriv", "--reuid=nobody"] if os.getuid() == 0 else []
     with tempfile.TemporaryDirectory() as folder:

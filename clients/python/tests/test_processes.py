@@ -5,7 +5,7 @@ import time
 from concurrent.futures import ThreadPoolExecutor
 
 import pytest
-from harness import free_port, http, messages_for, wait_until
+from harness import http, messages_for, reserved_port, wait_until
 
 SEND = "def send():\n    for _ in range(1000): client.send(vez.Message(queue, b''))\n"
 
@@ -99,7 +99,7 @@ def test_handler_may_use_a_forking_pool(python, broker, client, queue):
 def test_gunicorn(python, broker, queue, options, tmp_path):
     # A worker that is still booting would miss the signal to stop.
     (tmp_path / "gunicorn.conf.py").write_text("def post_worker_init(worker): print('Ready')")
-    port = free_port()
+    port = reserved_port()
     app = """
         def app(environment, respond):
             client.send(vez.Message(queue, b''))

@@ -8,7 +8,7 @@ from datetime import datetime, timedelta, timezone
 from queue import SimpleQueue
 
 import pytest
-from harness import PATIENCE, free_port, messages_for, wait_until
+from harness import PATIENCE, assert_response_time, messages_for, reserved_port, wait_until
 
 import vez
 
@@ -109,7 +109,7 @@ def test_errors_can_leave_a_process_pool(client):
 
 
 def test_callbacks_cannot_block_or_end_the_publisher(queue, caplog):
-    port = free_port()
+    port = reserved_port()
     with vez.Client(f"localhost:{port}", timeout=0.3) as client:
         called = Future()
         future = client.send(vez.Message(queue, b""))
@@ -146,7 +146,7 @@ def test_timeout_bounds_call_to_broker_that_never_answers(call):
         client = vez.Client(f"127.0.0.1:{silent.getsockname()[1]}", timeout=3)
         with client, pytest.raises(vez.VezError) as error:
             call(client)
-        assert time.monotonic() - started < 12
+        assert_response_time(started, 12)
         assert error.value.reason != "OUTCOME_UNKNOWN"
 
 
@@ -180,19 +180,20 @@ def test_message_is_not_sent_again_after_its_retry_key_may_have_expired(broker, 
 
 def test_timeout_bounds_call_to_broker_that_stops_answering(broker, proxy, queue):
     with vez.Client(proxy.address, timeout=2) as client:
-        client.publish(queue, b"answered")
+        wait_until(lambda: not client.send(vez.Message(queue, b"answered")).exception())
         proxy.is_silent = True
         started = time.monotonic()
         written = client.send(vez.Message(queue, b"written"))
         assert written.exception().reason == "OUTCOME_UNKNOWN"
-        assert 2 <= time.monotonic() - started < 5
+        assert time.monotonic() - started >= 2
+        assert_response_time(started, 5)
         proxy.is_silent = False
         proxy.reset()
-        client.publish(queue, b"answered again")
+        wait_until(lambda: not client.send(vez.Message(queue, b"answered again")).exception())
 
 
 def test_send_blocks_while_too_much_is_unanswered():
-    with vez.Client(f"localhost:{free_port()}", timeout=0.5) as client:
+    with vez.Client(f"localhost:{reserved_port()}", timeout=0.5) as client:
         futures = [client.send(vez.Message("q", bytes(20_000_000))) for _ in range(2)]
         assert futures[0].done()
         assert all(each.exception() for each in futures)
@@ -200,14 +201,14 @@ def test_send_blocks_while_too_much_is_unanswered():
 
 @pytest.mark.parametrize("host", ["localhost", "127.0.0.1"])
 def test_loopback_bypasses_proxy(python, broker, host):
-    dead = f"http://127.0.0.1:{free_port()}"
+    dead = f"http://127.0.0.1:{reserved_port()}"
     variables = {"http_proxy": dead, "https_proxy": dead, "no_proxy": "", "VEZ_ADDR": f"http://{host}:{broker.port}"}
     python("vez.Client(timeout=10).publish(queue, b'')", **variables).finish()
 
 
 @pytest.mark.parametrize("call", [lambda client: client.declare_queue("a"), lambda client: client.publish("a", b"")])
 def test_says_why_a_call_waits(call, caplog):
-    address = f"127.0.0.1:{free_port()}"
+    address = f"127.0.0.1:{reserved_port()}"
     with vez.Client(address, timeout=4) as client, pytest.raises(vez.VezError):
         call(client)
     assert len([each for each in caplog.messages if "No broker is available" in each and address in each]) == 1

@@ -25,11 +25,13 @@ const listen = async (server) => {
   return server.address().port;
 };
 
-export const freePort = async () => {
-  const server = createServer();
-  const port = await listen(server);
-  await once(server.close(), 'close');
-  return port;
+/** Nothing listens here, and unlike a port that was free a moment ago, no other test can get it. */
+export const CLOSED_PORT = 1;
+
+/** Only applies with RESPONSE_TIMES=1, because a busy machine can exceed any bound. */
+export const assertResponseTime = (start, limitMs) => {
+  const tookMs = performance.now() - start;
+  assert.ok(!process.env.RESPONSE_TIMES || tookMs < limitMs, `Took ${tookMs} ms`);
 };
 
 /** Calls the JSON API of the broker. */

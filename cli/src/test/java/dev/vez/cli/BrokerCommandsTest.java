@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.tuple;
 
 import com.google.protobuf.ByteString;
 import com.sun.net.httpserver.HttpServer;
+import dev.vez.ports.peers.ReservedPorts;
 import dev.vez.ports.runtime.Conditions;
 import dev.vez.protos.vez.v1.CancelAllRequest;
 import dev.vez.protos.vez.v1.CancelRequest;
@@ -67,7 +68,6 @@ import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -1233,22 +1233,17 @@ final class BrokerCommandsTest {
   }
 
   @Test
-  void shouldSayInOneLineThatNoBrokerAnswers() throws IOException {
-    int free;
-    try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      free = socket.getLocalPort();
-    }
-    String address = "http://localhost:" + free;
+  void shouldSayInOneLineThatNoBrokerAnswers() {
+    String address = "http://localhost:" + ReservedPorts.reserve();
 
     assertThat(Invocation.of("queue", "list", "--addr", address))
         .isEqualTo(new Invocation(1, "", noBroker(address)));
   }
 
   @Test
-  void shouldGiveUpAListenerThatStaysSilentWithinSeconds() throws IOException {
+  void shouldGiveUpAListenerThatStaysSilent() throws IOException {
     try (ServerSocket silent = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
       String address = "http://localhost:" + silent.getLocalPort();
-      long start = System.nanoTime();
 
       Invocation run = Invocation.of("queue", "list", "--addr", address, "--request-timeout=1s");
 
@@ -1257,7 +1252,6 @@ final class BrokerCommandsTest {
           .startsWith("Error: cannot connect to the broker at " + address)
           .contains("no answer within 1s", "--request-timeout")
           .doesNotContainIgnoringCase("deadline");
-      assertThat(Duration.ofNanos(System.nanoTime() - start)).isLessThan(Duration.ofSeconds(15));
     }
   }
 

@@ -3,6 +3,7 @@ package dev.vez.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.vez.app.tls.GeneratedSecret;
+import dev.vez.ports.peers.ReservedPorts;
 import dev.vez.protos.vez.v1.ClusterGroup;
 import dev.vez.protos.vez.v1.ClusterNode;
 import dev.vez.protos.vez.v1.GetStatusResponse;
@@ -20,8 +21,14 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.MethodSource;
 
 @Timeout(60)
+@Execution(ExecutionMode.CONCURRENT)
 final class ClusterCommandsTest {
 
   private final CannedBroker broker = new CannedBroker();
@@ -63,11 +70,16 @@ final class ClusterCommandsTest {
   void shouldNotWaitForEntriesThatAreNeverApplied() {
     broker.clusterStatuses.add(synced(105, 100, 100));
 
-    assertThat(vez("cluster", "status", "--wait-in-sync", "1").code()).isZero();
+    assertThat(vez("cluster", "status", "--wait-in-sync", "30").code()).isZero();
   }
 
-  @Test
-  void shouldFailIfAReplicaDoesNotCatchUpInTime() {
+  @ParameterizedTest(name = "{1}")
+  @MethodSource("clustersThatAreNotInSync")
+  void shouldFailIfAReplicaDoesNotCatchUpInTime(GetStatusResponse status, String reason) {
+    assertThat(notInSync(status)).isEqualTo(reason);
+  }
+
+  static List<Arguments> clustersThatAreNotInSync() {
     GetStatusResponse isBehind = synced(100, 100, 40);
     GetStatusResponse isDown =
         isBehind.toBuilder()
@@ -82,20 +94,16 @@ final class ClusterCommandsTest {
         isBehind.toBuilder()
             .setGroup(synced(100, 100).getGroup().toBuilder().setLeaderNodeId(0))
             .build();
-
-    assertThat(notInSync(isBehind)).isEqualTo("node 2 has applied 40 of 100 entries");
-    assertThat(notInSync(isDown)).isEqualTo("node 2 is down; there are 1 of 2 replicas");
-    assertThat(notInSync(hasNoReplica)).isEqualTo("node 2 has applied 0 of 100 entries");
-    assertThat(notInSync(hasNoLeader)).isEqualTo("there is no leader");
-    assertThat(notInSync(hasSilentLeader)).isEqualTo("the leader does not answer: node 1");
     // A node has joined again after it has lost its data.
-    GetStatusResponse lacksANode = synced(100, 100, 100);
-    assertThat(
-            notInSync(
-                lacksANode.toBuilder()
-                    .setGroup(lacksANode.getGroup().toBuilder().setWantedVoters(3))
-                    .build()))
-        .isEqualTo("there are 2 of 3 voters");
+    GetStatusResponse.Builder lacksANode = synced(100, 100, 100).toBuilder();
+    lacksANode.getGroupBuilder().setWantedVoters(3);
+    return List.of(
+        Arguments.of(isBehind, "node 2 has applied 40 of 100 entries"),
+        Arguments.of(isDown, "node 2 is down; there are 1 of 2 replicas"),
+        Arguments.of(hasNoReplica, "node 2 has applied 0 of 100 entries"),
+        Arguments.of(hasNoLeader, "there is no leader"),
+        Arguments.of(hasSilentLeader, "the leader does not answer: node 1"),
+        Arguments.of(lacksANode.build(), "there are 2 of 3 voters"));
   }
 
   @Test
@@ -182,9 +190,8 @@ final class ClusterCommandsTest {
   @Test
   void shouldWaitForABrokerThatDoesNotAnswerYet() throws IOException {
     CompletableFuture<Invocation> waiting;
-    int port;
-    try (ServerSocket restarting = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      port = restarting.getLocalPort();
+    int port = ReservedPorts.reserve();
+    try (ServerSocket restarting = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
       waiting =
           CompletableFuture.supplyAsync(
               () ->

@@ -13,8 +13,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * Tests the training run for the start-up cache. A failure would otherwise go unnoticed: servers
  * would only start more slowly.
  */
-@Tag("long")
-@Tag("rotation-3")
+@Tag("extended")
 final class StartUpTrainingIT {
 
   @TempDir private Path folder;

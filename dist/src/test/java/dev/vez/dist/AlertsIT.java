@@ -18,6 +18,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -25,6 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Checks the alerts, the dashboard and the metrics with the tool of Prometheus. Requires promtool,
  * which is part of the Debian package prometheus.
  */
+@Tag("packages")
 class AlertsIT {
 
   private static final String PROMTOOL = "promtool";

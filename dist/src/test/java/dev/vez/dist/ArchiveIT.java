@@ -13,10 +13,12 @@ import java.util.Map;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Unpacks the archive at another place than that of the build, and runs it. */
+@Tag("ci")
 class ArchiveIT {
 
   private static final long BYTES_MAX = 150_000_000;

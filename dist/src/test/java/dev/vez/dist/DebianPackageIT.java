@@ -11,6 +11,7 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -18,6 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Installs the Debian package in a minimal Debian system without Java, and uses it as its service
  * does. Requires root privileges and debootstrap.
  */
+@Tag("packages")
 class DebianPackageIT {
 
   private static final Path ROOT = Artifacts.file("debian");

@@ -16,6 +16,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -25,6 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
  * project has its own version of protobuf, no logging library, and a proxy that does not work.
  */
 @Timeout(300)
+@Tag("packages")
 class JavaClientIT {
 
   private static final Path LIB = Artifacts.file(Artifacts.NAME).resolve("lib");

@@ -13,10 +13,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Unpacks the archive without a Java runtime, and runs it with the JDK of this build. */
+@Tag("packages")
 class PortableArchiveIT {
 
   @TempDir private static Path folder;

@@ -8,10 +8,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Checks the packages for Maven Central, PyPI, npm and Homebrew. */
+@Tag("packages")
 class RegistryPackagesIT {
 
   private static final String VERSION = Artifacts.NAME.substring("vez-".length());

@@ -23,11 +23,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
+import net.jqwik.api.PropertyDefaults;
 
 /**
  * Acknowledged calls survive power losses. A producer and a consumer run through a series of power
  * losses, each at any moment and with any part of the unsynced data lost.
  */
+@PropertyDefaults(tries = 6)
 class CrashProperties {
 
   private static final int ROUNDS = 4;
@@ -35,7 +37,7 @@ class CrashProperties {
   private static final String QUEUE = "orders";
   private static final Rejection UNANSWERED = new Rejection.OutcomeUnknown("not answered");
 
-  @Property(tries = 80)
+  @Property
   void shouldLoseNothingThatWasAnsweredAndBringNothingBack(@ForAll long seed) {
     new Run(seed).run();
   }

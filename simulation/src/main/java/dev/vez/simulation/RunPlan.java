@@ -25,8 +25,8 @@ public record RunPlan(
     Set<Invariant> heeded,
     long faultyEventsMax) {
 
-  /** Seeds that differ by a multiple of this have the same scenario, but other random events. */
-  public static final long SCENARIOS = 1_000_000_000_000L;
+  /** Makes the random numbers for the Raft groups differ from those for the scenario. */
+  private static final long GROUPS_OFFSET = 1_000_000_000_000L;
 
   public RunPlan {
     features = Set.copyOf(features);
@@ -45,12 +45,12 @@ public record RunPlan(
 
   /** Returns the nodes, workload and fault rates of the run. */
   public Scenario scenario() {
-    return Scenario.draw(new SeededRandom(seed % SCENARIOS), features);
+    return Scenario.draw(new SeededRandom(seed), features);
   }
 
   /** Returns the Raft groups of the run. */
   public GroupPlan groups() {
-    return GroupPlan.draw(new SeededRandom(seed % SCENARIOS + SCENARIOS), scenario());
+    return GroupPlan.draw(new SeededRandom(seed + GROUPS_OFFSET), scenario());
   }
 
   /** Returns a copy with nodes that are assembled differently. */

@@ -47,8 +47,7 @@ public final class Simulate {
    * @throws IllegalArgumentException with a message for the user, if the mutant does not exist
    */
   public int run(SimulateOptions options) {
-    Broker broker =
-        options.mutant().<Broker>map(name -> Mutants.named(name)::run).orElse(Broker.SOUND);
+    Broker broker = options.mutant().<Broker>map(Mutants::named).orElse(Broker.SOUND);
     return options.seed().isPresent()
         ? replay(RunPlan.of(options.seed().getAsLong()), broker, options)
         : explore(broker, options);

@@ -2,7 +2,6 @@ package dev.vez.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.vez.ports.runtime.Rotation;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -19,23 +18,12 @@ class ReplayIT {
   private static final List<Long> SEEDS = LongStream.rangeClosed(1, 10).boxed().toList();
 
   @Test
-  @Tag("long")
-  void shouldDoTheSameInAnotherProcessWithTheSeedsOfThisRotation() throws IOException {
-    assertSameInAnotherProcess(Rotation.part("seeds", SEEDS, /* parts= */ 5));
-  }
-
-  @Test
-  @Tag("soak")
   void shouldDoTheSameInAnotherProcess() throws IOException {
-    assertSameInAnotherProcess(SEEDS);
-  }
-
-  private static void assertSameInAnotherProcess(List<Long> seeds) throws IOException {
     // This process has another garbage collector.
-    Process other = start("-XX:+UseG1GC", seeds);
-    List<String> hashes = TraceHashes.of(seeds);
+    Process other = start("-XX:+UseG1GC", SEEDS);
+    List<String> hashes = TraceHashes.of(SEEDS);
 
-    assertThat(hashes).hasSameSizeAs(seeds).doesNotHaveDuplicates();
+    assertThat(hashes).hasSameSizeAs(SEEDS).doesNotHaveDuplicates();
     assertThat(hashes(other)).isEqualTo(hashes);
   }
 

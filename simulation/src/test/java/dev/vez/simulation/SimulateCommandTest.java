@@ -7,6 +7,7 @@ import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -28,6 +29,7 @@ final class SimulateCommandTest {
   }
 
   @Test
+  @Tag("simulation")
   void shouldExploreSeedsAndWriteASummary() throws IOException {
     Path summary = folder.resolve("summary.json");
 

@@ -2,7 +2,6 @@ package dev.vez.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.vez.ports.runtime.Rotation;
 import dev.vez.simulation.workload.Feature;
 import dev.vez.simulation.world.FaultKind;
 import java.time.LocalDate;
@@ -10,6 +9,7 @@ import java.time.ZoneOffset;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -18,21 +18,17 @@ import org.junit.jupiter.api.Test;
  * No invariant is violated, whatever faults occur. The failure message contains the command for a
  * replay.
  */
-@Tag("simulation")
 final class SimulationIT {
 
   private static final long QUICK_SEEDS = 12;
 
-  /**
-   * Enough for every kind of fault, and to detect most defects in docs/internals/simulation.md.
-   * {@code MutantIT} runs the seeds that detect the others.
-   */
-  private static final long GATE_SEEDS = 476;
+  /** The seeds that follow the default ones, in {@code .ci/run}. */
+  private static final long CI_SEEDS = 10;
 
-  private static final int GATE_PARTS = 28;
+  /** The seeds that follow the default ones at night. Enough for every kind of fault. */
+  private static final long NIGHTLY_SEEDS = 476;
 
-  /** Can be set with {@code -Dvez.simulation.seeds} for longer runs. */
-  private static final long NIGHTLY_SEEDS = Long.getLong("vez.simulation.seeds", 20_000);
+  private static final long NEW_SEEDS_MINUTES = Long.getLong("vez.simulation.minutes", 20);
 
   /** Each day has its own range of this many seeds. */
   private static final long SEEDS_PER_DAY = 1_000_000;
@@ -59,25 +55,18 @@ final class SimulationIT {
   }
 
   @Test
-  @Tag("long")
-  void shouldKeepEveryPromiseInTheSeedsOfThisRotation() {
-    long seeds = GATE_SEEDS / GATE_PARTS;
-    List<Long> firstSeeds =
-        LongStream.range(0, GATE_PARTS).mapToObj(part -> QUICK_SEEDS + 1 + part * seeds).toList();
-
-    Summary summary =
-        explore(
-            Rotation.part("ranges of " + seeds + " seeds", firstSeeds, GATE_PARTS).getFirst(),
-            seeds);
+  @Tag("ci")
+  void shouldKeepEveryPromiseInMoreSeeds() {
+    Summary summary = explore(QUICK_SEEDS + 1, CI_SEEDS);
 
     assertThat(summary.failures()).as(() -> TEXT.of(summary)).isEmpty();
     assertThat(summary.accepted()).isGreaterThan(1_000);
   }
 
   @Test
-  @Tag("soak")
+  @Tag("simulation")
   void shouldKeepEveryPromiseWithEveryKindOfFault() {
-    Summary summary = explore(QUICK_SEEDS + 1, GATE_SEEDS);
+    Summary summary = explore(QUICK_SEEDS + 1, NIGHTLY_SEEDS);
 
     assertThat(summary.failures()).as(() -> TEXT.of(summary)).isEmpty();
     // With fewer messages, the test would prove nothing.
@@ -89,6 +78,7 @@ final class SimulationIT {
    * The order of events changes with the engine, but the workload and fault rates of a seed stay.
    */
   @Test
+  @Tag("ci")
   void shouldPassTheScenariosThatOnceFailed() {
     List<RunPlan> plans =
         List.of(
@@ -115,22 +105,33 @@ final class SimulationIT {
     assertThat(plans).allSatisfy(plan -> assertThat(Simulation.run(plan).violation()).isEmpty());
   }
 
-  /** {@code -Dvez.simulation.firstSeed} repeats the seeds of another day. */
+  /**
+   * {@code -Dvez.simulation.minutes} sets the duration, and {@code -Dvez.simulation.firstSeed}
+   * repeats the seeds of another day.
+   */
   @Test
-  @Tag("soak")
+  @Tag("new-seeds")
   @SuppressWarnings("SystemOut") // Tells which seeds were explored.
   void shouldKeepEveryPromiseWithNewSeedsEachDay() {
     long today = LocalDate.now(ZoneOffset.UTC).toEpochDay();
     long firstSeed = Long.getLong("vez.simulation.firstSeed", today * SEEDS_PER_DAY);
-    System.out.printf("./vez simulate --first-seed %d --seeds %d%n", firstSeed, NIGHTLY_SEEDS);
+    long nanosMax = TimeUnit.MINUTES.toNanos(NEW_SEEDS_MINUTES);
+    System.out.printf(
+        "./vez simulate --first-seed %d --minutes %d%n", firstSeed, NEW_SEEDS_MINUTES);
 
-    Summary summary = explore(firstSeed, NIGHTLY_SEEDS);
+    Summary summary = explore(firstSeed, SEEDS_PER_DAY, nanosMax);
 
+    System.out.print(TEXT.of(summary));
     assertThat(summary.failures()).as(() -> TEXT.of(summary)).isEmpty();
+    assertThat(summary.accepted()).isPositive();
   }
 
   private static Summary explore(long firstSeed, long seeds) {
+    return explore(firstSeed, seeds, Long.MAX_VALUE);
+  }
+
+  private static Summary explore(long firstSeed, long seedsMax, long nanosMax) {
     return new Exploration(Simulation::run, System::nanoTime, _ -> {})
-        .explore(firstSeed, seeds, Long.MAX_VALUE, THREADS, false);
+        .explore(firstSeed, seedsMax, nanosMax, THREADS, false);
   }
 }

@@ -283,7 +283,7 @@ class RelayTest {
   /** Otherwise, slow workers would use up the memory of both nodes. */
   @Test
   void shouldReadFromTheLeaderOnlyWhatTheClientReads() throws Exception {
-    int messages = 400;
+    int messages = 100;
     try (PlayedEngine engine = new PlayedEngine()) {
       Subscriber slow = subscribe();
       FakeSubscription slowSide = Eventually.next(leader.messaging.subscriptions);

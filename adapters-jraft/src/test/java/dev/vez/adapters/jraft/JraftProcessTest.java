@@ -8,6 +8,7 @@ import dev.vez.ports.storage.AppliedPosition;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -23,6 +24,7 @@ class JraftProcessTest {
 
   /** JRaft reads its settings once, so this needs a process that has not used JRaft yet. */
   @Test
+  @Tag("ci")
   void shouldApplyTheSettingsIfTheFirstUseCreatesALog(@TempDir Path folder) throws Exception {
     Process process =
         new ProcessBuilder(

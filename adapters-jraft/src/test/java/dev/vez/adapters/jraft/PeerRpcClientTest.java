@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Heartbeats must overtake entries that have not been answered. */
@@ -56,6 +57,7 @@ class PeerRpcClientTest {
 
   /** A leader that cannot replicate must lose its leadership. */
   @Test
+  @Tag("ci")
   void shouldSendHeartbeatsWithEntriesThatDoNotGetThrough() {
     var _ = send(entries());
 

@@ -4,7 +4,6 @@ import dev.vez.ports.consensus.GroupMember;
 import dev.vez.ports.consensus.GroupMember.Role;
 import dev.vez.ports.consensus.SnapshotCopyMeter;
 import dev.vez.ports.limit.GroupShares;
-import dev.vez.ports.peers.FreePorts;
 import dev.vez.ports.peers.InMemoryNetwork;
 import dev.vez.ports.peers.PeerService;
 import java.nio.file.Path;
@@ -19,6 +18,9 @@ import java.util.function.UnaryOperator;
 final class TestNodes {
 
   private static final AtomicInteger CLUSTERS = new AtomicInteger();
+
+  /** The ports only tell the nodes apart. Nothing binds them, because the network is in memory. */
+  private static final AtomicInteger PORTS = new AtomicInteger(1_024);
 
   private final Path folder;
   private GroupShares shares = GroupShares.UNDIVIDED;
@@ -71,7 +73,7 @@ final class TestNodes {
   }
 
   String address(long nodeId) {
-    return addresses.computeIfAbsent(nodeId, id -> "127.0.0.1:" + FreePorts.free());
+    return addresses.computeIfAbsent(nodeId, id -> "127.0.0.1:" + PORTS.incrementAndGet());
   }
 
   GroupMember voter(long nodeId) {

@@ -14,6 +14,7 @@ import net.jqwik.api.Combinators;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.Provide;
+import net.jqwik.api.Tag;
 import net.jqwik.api.Tuple;
 import org.luaj.vm2.Globals;
 import org.luaj.vm2.LuaError;
@@ -24,6 +25,7 @@ import org.luaj.vm2.lib.jse.JsePlatform;
  * manual. Both run the same code and must return the same results, except for known defects of
  * LuaJ. The seeds are fixed, because a new seed might find another defect of LuaJ.
  */
+@Tag("ci")
 class AgainstLuajTest {
 
   private static final String FAILED = "failed";

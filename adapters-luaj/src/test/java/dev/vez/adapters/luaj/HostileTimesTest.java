@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
  * in several rounds. Each round checks the CPU time of the median run and the elapsed time of the
  * fastest run. Only the elapsed time shows whether a script sleeps or waits.
  */
-@Tag("soak")
+@Tag("timing")
 class HostileTimesTest {
 
   private static final int ROUNDS_MAX = 20;

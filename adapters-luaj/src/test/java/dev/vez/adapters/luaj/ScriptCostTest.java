@@ -13,10 +13,13 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import net.jqwik.api.Arbitrary;
 import net.jqwik.api.EdgeCasesMode;
+import net.jqwik.api.Example;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.Provide;
+import net.jqwik.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.FieldSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
@@ -40,21 +43,32 @@ class ScriptCostTest {
   private static final EnqueueHook.Input INPUT =
       TestScripts.input(Map.of("tenant", "acme", "big", "x".repeat(8_000)));
 
+  /** Work that was not charged in earlier versions. */
+  private static final List<String> REGRESSIONS =
+      List.of(
+          "local _, e = pcall(function() error(a) end) kept[n] = e",
+          "local _, e = xpcall(function() error(a) end, function(e) return e end) kept[n] = e",
+          "pcall(error, a)",
+          "pcall(assert, false, a)",
+          "pcall(c)",
+          "local _, e = pcall(c) kept[n] = e",
+          "local r = lookup[b]");
+
   private final ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
 
-  /** Regressions: work that was not charged in earlier versions. Uses the default limits. */
   @ParameterizedTest
-  @ValueSource(
-      strings = {
-        "local _, e = pcall(function() error(a) end) kept[n] = e",
-        "local _, e = xpcall(function() error(a) end, function(e) return e end) kept[n] = e",
-        "pcall(error, a)",
-        "pcall(assert, false, a)",
-        "pcall(c)",
-        "local _, e = pcall(c) kept[n] = e",
-        "local r = lookup[b]",
-      })
-  void shouldCostNoMoreThanTheUsualLimitsAllow(String statement) {
+  @FieldSource("REGRESSIONS")
+  void shouldAllocateNoMoreThanTheUsualLimitsAllow(String statement) {
+    checkMemory(compile(repeating(statement), LuaLimits.DEFAULT), LuaLimits.DEFAULT);
+  }
+
+  @Example
+  @Tag("timing")
+  void shouldTakeNoLongerThanTheUsualLimitsAllow() {
+    REGRESSIONS.forEach(statement -> checkMemoryAndTime(repeating(statement), LuaLimits.DEFAULT));
+  }
+
+  private static String repeating(String statement) {
     String longName = "n".repeat(9_000);
     List<String> values =
         List.of(
@@ -63,7 +77,7 @@ class ScriptCostTest {
             "function() local " + longName + " " + longName + "() end",
             "nil");
 
-    check(CostlyScripts.script(values, statement), LuaLimits.DEFAULT);
+    return CostlyScripts.script(values, statement);
   }
 
   /**
@@ -99,9 +113,15 @@ class ScriptCostTest {
     assertThat(steps - stepsWithout).isGreaterThan(2_500);
   }
 
+  @Property(tries = 200, edgeCases = EdgeCasesMode.NONE)
+  void shouldAllocateNoMoreThanItsLimitsAllow(@ForAll("scripts") String script) {
+    checkMemory(compile(script, LIMITS), LIMITS);
+  }
+
   @Property(tries = 1_000, edgeCases = EdgeCasesMode.NONE)
+  @Tag("timing")
   void shouldCostNoMoreThanItsLimitsAllow(@ForAll("scripts") String script) {
-    check(script, LIMITS);
+    checkMemoryAndTime(script, LIMITS);
   }
 
   @Provide
@@ -109,23 +129,32 @@ class ScriptCostTest {
     return CostlyScripts.all();
   }
 
-  private void check(String script, LuaLimits limits) {
-    EnqueueHook hook =
-        TestScripts.compile(new LuaHookCompiler(limits, ScriptConfig.EMPTY, () -> 42), script);
+  private static EnqueueHook compile(String script, LuaLimits limits) {
+    return TestScripts.compile(new LuaHookCompiler(limits, ScriptConfig.EMPTY, () -> 42), script);
+  }
+
+  private void checkMemoryAndTime(String script, LuaLimits limits) {
+    EnqueueHook hook = compile(script, limits);
     long nanosMax =
         TimeUnit.MILLISECONDS.toNanos((long) TIMES_TIMEOUT_MAX * limits.timeoutMillis());
     long fastestNanos = Long.MAX_VALUE;
     // Repeats slow runs, because the JVM may have been busy with something else.
     for (int i = 0; i < ATTEMPTS && fastestNanos > nanosMax; i++) {
-      long bytes = threads.getCurrentThreadAllocatedBytes();
-      long nanos = threads.getCurrentThreadCpuTime();
-      HookResult<EnqueueHookOutput> result = hook.run(INPUT);
-      fastestNanos = Math.min(fastestNanos, threads.getCurrentThreadCpuTime() - nanos);
-      assertThat(threads.getCurrentThreadAllocatedBytes() - bytes)
-          .as("bytes allocated until %s", result)
-          .isLessThan(TIMES_MEMORY_MAX * limits.memoryBytes());
-      assertThat(result.toString()).doesNotContain("internal error");
+      fastestNanos = Math.min(fastestNanos, checkMemory(hook, limits));
     }
-    assertThat(fastestNanos).as("CPU time in ns").isLessThan(nanosMax);
+    assertThat(fastestNanos).as("CPU time in ns of %s", script).isLessThan(nanosMax);
+  }
+
+  /** Runs a hook once, and returns its CPU time in nanoseconds. */
+  private long checkMemory(EnqueueHook hook, LuaLimits limits) {
+    long bytes = threads.getCurrentThreadAllocatedBytes();
+    long start = threads.getCurrentThreadCpuTime();
+    HookResult<EnqueueHookOutput> result = hook.run(INPUT);
+    long nanos = threads.getCurrentThreadCpuTime() - start;
+    assertThat(threads.getCurrentThreadAllocatedBytes() - bytes)
+        .as("bytes allocated until %s", result)
+        .isLessThan(TIMES_MEMORY_MAX * limits.memoryBytes());
+    assertThat(result.toString()).doesNotContain("internal error");
+    return nanos;
   }
 }

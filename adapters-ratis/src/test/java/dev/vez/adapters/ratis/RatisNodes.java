@@ -4,7 +4,6 @@ import dev.vez.domain.message.Bytes;
 import dev.vez.ports.consensus.GroupMember;
 import dev.vez.ports.consensus.SnapshotCopyMeter;
 import dev.vez.ports.limit.GroupShares;
-import dev.vez.ports.peers.FreePorts;
 import dev.vez.ports.peers.InMemoryNetwork;
 import dev.vez.ports.peers.PeerResponse;
 import dev.vez.ports.peers.PeerTransport;
@@ -14,6 +13,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executors;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.LongStream;
 
 /** Nodes of one cluster in this process, each with its own directory and port. */
@@ -24,6 +24,9 @@ final class RatisNodes {
   static final int SNAPSHOT_BYTES = 2 << 20;
 
   private static final String HOST = "127.0.0.1";
+
+  /** The ports only tell the nodes apart. Nothing binds them, because the network is in memory. */
+  private static final AtomicInteger PORTS = new AtomicInteger(1_024);
 
   /**
    * The default of a server. Ratis deposes a leader, even a single one, that stalls for 1.5 times
@@ -110,7 +113,7 @@ final class RatisNodes {
 
   /** Gives the node ID a new address and an empty directory. */
   void replace(long nodeId) {
-    ports.put(nodeId, FreePorts.free());
+    ports.put(nodeId, PORTS.incrementAndGet());
     replaced.merge(nodeId, 1, Integer::sum);
   }
 
@@ -149,6 +152,6 @@ final class RatisNodes {
   }
 
   private int port(long nodeId) {
-    return ports.computeIfAbsent(nodeId, _ -> FreePorts.free());
+    return ports.computeIfAbsent(nodeId, _ -> PORTS.incrementAndGet());
   }
 }

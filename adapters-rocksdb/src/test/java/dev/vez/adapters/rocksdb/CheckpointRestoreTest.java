@@ -19,8 +19,11 @@ import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** A restore leaves either the complete old state or the complete new one. */
+@Execution(ExecutionMode.CONCURRENT)
 class CheckpointRestoreTest {
 
   private static final int GROUP = 3;

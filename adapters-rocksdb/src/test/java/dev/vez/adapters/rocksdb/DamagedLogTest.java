@@ -21,6 +21,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -28,6 +30,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Opening a store whose write-ahead log is torn or damaged. Before the process was killed, it wrote
  * twenty entries, of which the first ten were synced.
  */
+@Execution(ExecutionMode.CONCURRENT)
 class DamagedLogTest {
 
   private static final int GROUP = 3;

@@ -25,13 +25,17 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.rocksdb.RocksDBException;
 
 /** A damaged row is detected and never returned as a record. */
+@Execution(ExecutionMode.CONCURRENT)
 class DamagedRowTest {
 
   private static final int GROUP = 3;
@@ -47,6 +51,7 @@ class DamagedRowTest {
 
   @ParameterizedTest
   @EnumSource(RecordKey.Type.class)
+  @Tag("ci")
   void shouldRefuseARecordInWhichABitFlipped(RecordKey.Type type) throws Exception {
     // given
     write(SampleRecords.ofEveryType(QUEUE));

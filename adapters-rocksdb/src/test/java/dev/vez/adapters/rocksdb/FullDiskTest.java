@@ -13,10 +13,13 @@ import dev.vez.ports.storage.StoreWrite;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** A checkpoint does not fit on the disk. */
+@Execution(ExecutionMode.CONCURRENT)
 class FullDiskTest {
 
   private static final int GROUP = 1;

@@ -19,8 +19,11 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** A damaged group folder is never mistaken for a new group. */
+@Execution(ExecutionMode.CONCURRENT)
 class GroupFolderTest {
 
   private static final int GROUP = 3;

@@ -9,12 +9,14 @@ import dev.vez.adapters.rocksdb.database.SharedMemory;
 import dev.vez.adapters.rocksdb.format.ColumnFamily;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.rocksdb.RocksDBException;
 
 /** A sync takes a third less time if the write-ahead log overwrites an old file. */
+@Tag("extended")
 class LogReuseTest {
 
   private static final RocksDbOptions OPTIONS = TestStores.options(Durability.WAL);

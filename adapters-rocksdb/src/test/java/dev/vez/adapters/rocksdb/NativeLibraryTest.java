@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Arrays;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -33,6 +34,6 @@ class NativeLibraryTest {
 
     NativeLibrary.extract(folder);
 
-    assertThat(file).hasBinaryContent(intact);
+    assertThat(Arrays.mismatch(Files.readAllBytes(file), intact)).isEqualTo(-1);
   }
 }

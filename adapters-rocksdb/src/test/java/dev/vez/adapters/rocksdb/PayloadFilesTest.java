@@ -22,7 +22,7 @@ import org.rocksdb.ColumnFamilyHandle;
 import org.rocksdb.FlushOptions;
 import org.rocksdb.RocksDBException;
 
-@Tag("long")
+@Tag("extended")
 final class PayloadFilesTest {
 
   /** The options of a broker, because compactions depend on the file sizes. */

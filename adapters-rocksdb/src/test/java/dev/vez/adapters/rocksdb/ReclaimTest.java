@@ -19,7 +19,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** Reclaiming frees the disk space of deleted messages without rewriting the others. */
 @Timeout(120)
-@Tag("long")
+@Tag("extended")
 class ReclaimTest {
 
   private static final long MIB = 1L << 20;

@@ -26,6 +26,7 @@ import java.nio.file.Path;
 import java.util.Collections;
 import java.util.List;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -36,7 +37,6 @@ class RecordCacheTest {
   private static final MessageId ID = new MessageId(1, 1);
   private static final String TENANT = "a";
   private static final String KEY = "key";
-  private static final int STEPS = 20_000;
   private static final int POSITIONS = 24;
 
   private final Random random = new Random(1);
@@ -45,10 +45,20 @@ class RecordCacheTest {
 
   @Test
   void shouldReadWhatWasWrittenInAnyOrder() {
+    compareWithModel(3_000);
+  }
+
+  @Test
+  @Tag("extended")
+  void shouldReadWhatWasWrittenInALongRun() {
+    compareWithModel(20_000);
+  }
+
+  private void compareWithModel(int steps) {
     var model = new RecordImage();
     try (var stores = TestStores.open(folder, Durability.LOG);
         var store = stores.open(1)) {
-      for (int step = 1; step <= STEPS; step++) {
+      for (int step = 1; step <= steps; step++) {
         var write = new StoreWrite(new AppliedPosition(step, 1), List.of(mutation(step)));
         store.write(write);
         model.apply(write);

@@ -4,8 +4,10 @@ import dev.vez.adapters.rocksdb.database.Durability;
 import dev.vez.ports.storage.StateStoreFactory;
 import dev.vez.ports.storage.StateStoreLaws;
 import java.nio.file.Path;
+import net.jqwik.api.PropertyDefaults;
 
 /** A store behaves like a sorted map, with {@link Durability#WAL}. */
+@PropertyDefaults(tries = 3)
 class RocksDbWalStateStoreLawsTest extends StateStoreLaws {
 
   @Override

@@ -4,8 +4,11 @@ import dev.vez.adapters.rocksdb.database.Durability;
 import dev.vez.ports.storage.StateStoreContract;
 import dev.vez.ports.storage.StateStoreFactory;
 import java.nio.file.Path;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** Reading returns what was written, with {@link Durability#WAL}. */
+@Execution(ExecutionMode.CONCURRENT)
 class RocksDbWalStateStoreTest extends StateStoreContract {
 
   @Override

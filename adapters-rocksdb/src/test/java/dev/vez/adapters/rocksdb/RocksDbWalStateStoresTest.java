@@ -5,8 +5,11 @@ import dev.vez.ports.storage.StateStore;
 import dev.vez.ports.storage.StateStoreFactory;
 import dev.vez.ports.storage.StateStoreFactoryContract;
 import java.nio.file.Path;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** Opening, syncing, checkpoints, restoring, closing and failures, with {@link Durability#WAL}. */
+@Execution(ExecutionMode.CONCURRENT)
 class RocksDbWalStateStoresTest extends StateStoreFactoryContract {
 
   @Override

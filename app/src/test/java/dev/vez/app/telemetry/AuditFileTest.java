@@ -123,7 +123,10 @@ class AuditFileTest {
     logger.setLevel(Level.ERROR);
     AuditFile audit = open(pipe);
     try {
-      for (int i = 0; i < 100_000; i++) {
+      while (lines.list.isEmpty()) {
+        audit.record(entry("x".repeat(400)));
+      }
+      for (int i = 0; i < 100; i++) {
         audit.record(entry("x".repeat(400)));
       }
       assertThat(lines.list).singleElement().asString().contains("Dropped an audit log entry");

@@ -15,10 +15,12 @@ import java.util.stream.Stream;
 import javax.tools.JavaCompiler;
 import javax.tools.SimpleJavaFileObject;
 import javax.tools.ToolProvider;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Checks that the examples in this module's doc comments compile unchanged. */
+@Tag("ci")
 final class ExamplesTest {
 
   private static final Path SOURCES = Path.of("src/main/java/dev/vez/client");

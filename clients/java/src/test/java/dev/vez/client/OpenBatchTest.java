@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -25,39 +26,43 @@ final class OpenBatchTest {
   private static final Message FOLLOW_UP = Message.of("q", "done").uniqueKey("import");
 
   private final StreamingBroker broker = new StreamingBroker();
-  private final VezClient client =
+  private final VezClient client = broker.client();
+  private final VezClient impatient =
       new VezClient(broker.channel(), ClientOptions.DEFAULT.withTimeout(Duration.ofSeconds(3)));
   private final List<String> accepted = new CopyOnWriteArrayList<>();
 
   @AfterEach
   void stop() {
     client.close();
+    impatient.close();
     broker.close();
   }
 
   /** The 70 retries take at least 3.5 seconds. */
   @Test
+  @Tag("ci")
   void shouldKeepTheOrderOfMembersThatWaitLongerThanTheTimeout() {
     broker.onBatch = request -> withRoomFor(20, request);
     List<String> rows = IntStream.range(0, 1_500).mapToObj(Integer::toString).toList();
 
-    client.batch(FOLLOW_UP, batch -> rows.forEach(row -> batch.publish(Message.of("q", row))));
+    impatient.batch(FOLLOW_UP, batch -> rows.forEach(row -> batch.publish(Message.of("q", row))));
 
     assertThat(accepted).isEqualTo(rows);
     assertThat(broker.closed).map(CloseBatchRequest::getCancel).containsExactly(false);
   }
 
   @Test
+  @Tag("ci")
   void shouldPublishOtherMessagesWhileAMemberWaitsAndThenCancelTheBatch() {
     broker.onBatch = request -> withRoomFor(0, request);
     List<Published> others = new ArrayList<>();
     Batch.Members<RuntimeException> members =
         batch -> {
           batch.publish(Message.of("q", "row"));
-          others.add(client.publish(Message.of("q", "other")));
+          others.add(impatient.publish(Message.of("q", "other")));
         };
 
-    assertThatThrownBy(() -> client.batch(FOLLOW_UP, members)).isInstanceOf(VezException.class);
+    assertThatThrownBy(() -> impatient.batch(FOLLOW_UP, members)).isInstanceOf(VezException.class);
 
     assertThat(others).hasSize(1);
     assertThat(broker.closed).map(CloseBatchRequest::getCancel).containsExactly(true);
@@ -66,25 +71,25 @@ final class OpenBatchTest {
   @Test
   void shouldPublishOtherMessagesWhileManyBatchesAreStalled() {
     broker.onBatch = request -> withRoomFor(0, request);
-    try (VezClient patient = new VezClient(broker.channel(), ClientOptions.DEFAULT)) {
-      stallBatches(patient, 17);
-    }
+
+    stallBatches(17);
+    client.close();
 
     assertThat(accepted).hasSize(17_000);
   }
 
   /** Stalls nested batches until another message has been published. */
-  private void stallBatches(VezClient producer, int count) {
+  private void stallBatches(int count) {
     if (count == 0) {
-      producer.publish(Message.of("q", "other"));
+      client.publish(Message.of("q", "other"));
       broker.onBatch = request -> withRoomFor(1_000, request);
       return;
     }
-    producer.batch(
+    client.batch(
         FOLLOW_UP,
         batch -> {
           IntStream.range(0, 1_000).forEach(_ -> batch.publish(Message.of("q", "row")));
-          stallBatches(producer, count - 1);
+          stallBatches(count - 1);
         });
   }
 

@@ -15,6 +15,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -88,6 +89,15 @@ final class ProducerFaultsTest {
   }
 
   @Test
+  void shouldGiveUpIfTheBrokerNeverAnswers() {
+    broker.onBatch = _ -> null;
+    Producer producer = client.producer(ProducerOptions.DEFAULT.withTimeout(Duration.ofMillis(50)));
+
+    assertThatThrownBy(send(producer, NOW)::join).hasCauseInstanceOf(VezException.class);
+  }
+
+  @Test
+  @Tag("timing")
   void shouldFailAtItsTimeoutIfTheBrokerNeverAnswers() {
     broker.onBatch = _ -> null;
     Producer producer = client.producer(ProducerOptions.DEFAULT.withTimeout(Duration.ofSeconds(1)));

@@ -8,6 +8,7 @@ import io.grpc.Status;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -34,6 +35,7 @@ final class ProducerGroupsTest {
   }
 
   @Test
+  @Tag("ci")
   void shouldPublishToOtherGroupsWhileTheBufferOfOneIsFull() {
     broker.groups.putAll(Map.of("lost", "", "a", "billing"));
     broker.onBatch =

@@ -39,6 +39,7 @@ import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -327,10 +328,11 @@ final class ProducerTest {
   }
 
   @Test
+  @Tag("ci")
   void shouldNotSayThatAMessageWasNotAcceptedOnceItMayHaveBeen() throws Exception {
     broker.onBatch = request -> null;
     try (Producer producer =
-        client.producer(ProducerOptions.DEFAULT.withTimeout(Duration.ofSeconds(1)))) {
+        client.producer(ProducerOptions.DEFAULT.withTimeout(Duration.ofSeconds(5)))) {
       CompletionStage<String> answer = send(producer, "q", "m");
       next();
       broker.onBatch =
@@ -524,11 +526,9 @@ final class ProducerTest {
   }
 
   /** Waits until the thread blocks or has ended. */
-  private static void awaitWaiting(Thread thread) throws InterruptedException {
-    while (!Set.of(State.WAITING, State.TIMED_WAITING, State.TERMINATED)
-        .contains(thread.getState())) {
-      Thread.sleep(1);
-    }
+  private static void awaitWaiting(Thread thread) {
+    Set<State> states = Set.of(State.WAITING, State.TIMED_WAITING, State.TERMINATED);
+    SubscriberTest.until(() -> states.contains(thread.getState()));
   }
 
   private PublishRequest next() throws InterruptedException {

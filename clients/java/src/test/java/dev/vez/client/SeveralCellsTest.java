@@ -21,6 +21,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -61,6 +62,7 @@ final class SeveralCellsTest {
   }
 
   @Test
+  @Tag("extended")
   void shouldNotLetAStalledCellHoldUpTheOther() {
     b.onBatch = _ -> null;
     ProducerOptions options =

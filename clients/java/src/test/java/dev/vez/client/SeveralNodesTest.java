@@ -1,5 +1,6 @@
 package dev.vez.client;
 
+import static dev.vez.client.StreamingBroker.CLOSED_PORT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -23,6 +24,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -43,7 +45,7 @@ final class SeveralNodesTest {
     try (ServerSocket hanging = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
       String addresses =
           "127.0.0.1:%d,127.0.0.1:%d,no-such-host.invalid,127.0.0.1:%d"
-              .formatted(hanging.getLocalPort(), freePort(), start("one").getPort());
+              .formatted(hanging.getLocalPort(), CLOSED_PORT, start("one").getPort());
       for (int i = 0; i < 5; i++) {
         try (VezClient client = client(addresses)) {
           assertThat(enqueue(client)).isEqualTo("one");
@@ -84,6 +86,7 @@ final class SeveralNodesTest {
   }
 
   @Test
+  @Tag("timing")
   void shouldProduceAndConsumeAtAnotherNode() throws IOException {
     try (StreamingBroker cutOff = new StreamingBroker();
         StreamingBroker healthy = new StreamingBroker()) {
@@ -117,8 +120,8 @@ final class SeveralNodesTest {
   }
 
   @Test
-  void shouldFailAtOnceIfNoNodeCanBeReached() throws IOException {
-    try (VezClient client = client("127.0.0.1:" + freePort() + ",127.0.0.1:" + freePort())) {
+  void shouldFailAtOnceIfNoNodeCanBeReached() {
+    try (VezClient client = client("127.0.0.1:" + CLOSED_PORT + ",localhost:" + CLOSED_PORT)) {
       assertThatThrownBy(() -> enqueue(client))
           .isInstanceOfSatisfying(
               VezException.class, failure -> assertThat(failure.isUnreachable()).isTrue());
@@ -207,11 +210,5 @@ final class SeveralNodesTest {
             .start();
     nodes.add(node);
     return node;
-  }
-
-  private static int freePort() throws IOException {
-    try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      return free.getLocalPort();
-    }
   }
 }

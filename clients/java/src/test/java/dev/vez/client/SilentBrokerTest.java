@@ -14,13 +14,13 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A broker that has lost its power or its network: its connections stay open, but are silent. */
-@Tag("long")
 class SilentBrokerTest {
 
   private static final byte[] SETTINGS_FRAME = {0, 0, 0, 4, 0, 0, 0, 0, 0};
   private static final int RECONNECT_MILLIS_MAX = (int) TimeUnit.SECONDS.toMillis(30);
 
   @Test
+  @Tag("extended")
   void shouldLeaveABrokerThatIsSilent() throws IOException {
     try (ServerSocket listener = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
         VezClient client =
@@ -36,11 +36,9 @@ class SilentBrokerTest {
   }
 
   @Test
-  void shouldSayWhyCallsWait() throws IOException {
-    String address;
-    try (ServerSocket listener = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      address = "127.0.0.1:" + listener.getLocalPort();
-    }
+  @Tag("ci")
+  void shouldSayWhyCallsWait() {
+    String address = "127.0.0.1:" + StreamingBroker.CLOSED_PORT;
     ClientOptions options = ClientOptions.DEFAULT.withTimeout(Duration.ofSeconds(5));
     try (LoggedWarnings warnings = new LoggedWarnings();
         VezClient client = VezClient.of(BrokerAddress.parse(address), options)) {
@@ -54,6 +52,7 @@ class SilentBrokerTest {
   }
 
   @Test
+  @Tag("timing")
   void shouldNotWaitForItWhenClosed() throws IOException {
     try (ServerSocket listener = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
       VezClient client = VezClient.of(BrokerAddress.parse("127.0.0.1:" + listener.getLocalPort()));

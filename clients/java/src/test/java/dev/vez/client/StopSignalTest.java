@@ -97,6 +97,7 @@ final class StopSignalTest {
   }
 
   @Test
+  @Tag("ci")
   void shouldNotStartAJobThatWasCancelledDuringALongWaitForAHandler() {
     broker.leaseMillis = 6_000;
     broker.deliver("first", "cancelled");
@@ -112,6 +113,7 @@ final class StopSignalTest {
 
   /** One extension for each of them would limit the consumer to one job per round trip. */
   @Test
+  @Tag("timing")
   void shouldReleaseStaleMessagesIfTheBrokerIsSlowerThanTheHandler() {
     broker.deliver("fast", "slow");
     broker.deliver(IntStream.range(0, 50).mapToObj(i -> "stale-" + i).toArray(String[]::new));
@@ -153,6 +155,7 @@ final class StopSignalTest {
   }
 
   @Test
+  @Tag("ci")
   void shouldMeasureTheTimeLimitFromTheStartOfEachJob() {
     broker.timeoutMillis = 300;
     start(HASTY.withPrefetch(2), this::sleep);
@@ -238,7 +241,7 @@ final class StopSignalTest {
   }
 
   @Test
-  @Tag("long")
+  @Tag("ci")
   void shouldNackAJobThatIgnoresTheSignalAndKeepItsSlot() {
     broker.timeoutMillis = 1;
     start(_ -> mayEnd.join());
@@ -254,7 +257,7 @@ final class StopSignalTest {
   }
 
   @Test
-  @Tag("long")
+  @Tag("ci")
   void shouldReleaseAJobThatIgnoresTheShutdown() {
     Consumer consumer = start(_ -> mayEnd.join());
 

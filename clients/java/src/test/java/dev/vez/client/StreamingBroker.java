@@ -60,6 +60,9 @@ import org.jspecify.annotations.Nullable;
 /** An in-process broker for {@code vez.v1} whose behaviour the tests control. */
 final class StreamingBroker extends VezServiceGrpc.VezServiceImplBase implements AutoCloseable {
 
+  /** Nothing listens here, and unlike a port that was free a moment ago, no test can get it. */
+  static final int CLOSED_PORT = 1;
+
   /** All received batches that did not break their stream, in order. */
   final BlockingQueue<PublishRequest> batches = new LinkedBlockingQueue<>();
 

@@ -1,5 +1,6 @@
 package dev.vez.client;
 
+import static dev.vez.client.StreamingBroker.CLOSED_PORT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
@@ -232,16 +233,12 @@ final class VezClientTest {
   }
 
   @Test
-  void shouldSayThatNoBrokerAnswersWhereNothingListens() throws IOException {
-    int free;
-    try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      free = socket.getLocalPort();
-    }
-    try (VezClient lonely = VezClient.of(new BrokerAddress("127.0.0.1", free))) {
+  void shouldSayThatNoBrokerAnswersWhereNothingListens() {
+    try (VezClient lonely = VezClient.of(new BrokerAddress("127.0.0.1", CLOSED_PORT))) {
       VezException failure = failureOf(lonely.connect());
 
       assertThat(failure.isUnreachable()).isTrue();
-      assertThat(failure).hasMessageContaining("127.0.0.1:" + free);
+      assertThat(failure).hasMessageContaining("127.0.0.1:" + CLOSED_PORT);
     }
   }
 

@@ -20,6 +20,7 @@ import java.util.concurrent.Flow;
 import java.util.concurrent.SubmissionPublisher;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
@@ -256,6 +257,7 @@ final class VezAutoConfigurationTest {
   }
 
   @Test
+  @Tag("extended")
   void shouldListenWhileACellIsDownAndDeclareThereLater() throws Exception {
     try (FakeCell up = new FakeCell();
         FakeCell down = new FakeCell()) {

@@ -25,6 +25,7 @@ import java.time.Duration;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
@@ -95,6 +96,7 @@ final class VezLifecycleTest {
   }
 
   @Test
+  @Tag("ci")
   void shouldListenUntilTheCombinedSchedulesAreAccepted() {
     ofSchedules = Status.ALREADY_EXISTS;
     withSchedules()

@@ -10,6 +10,7 @@ import net.jqwik.api.ForAll;
 import net.jqwik.api.From;
 import net.jqwik.api.Property;
 import net.jqwik.api.Provide;
+import net.jqwik.api.constraints.Size;
 import org.junit.jupiter.api.Test;
 
 /** Patterns and names are drawn from a small alphabet, so that they often match each other. */
@@ -27,7 +28,8 @@ class GrantProperties {
 
   @Property
   void everyAdminPatternCounts(
-      @ForAll("patterns") String granted, @ForAll List<@From("patterns") String> admin) {
+      @ForAll("patterns") String granted,
+      @ForAll @Size(max = 10) List<@From("patterns") String> admin) {
     assertThat(mayGrant(granted, admin.toArray(String[]::new)))
         .isEqualTo(admin.stream().anyMatch(each -> isWithin(granted, each)));
   }

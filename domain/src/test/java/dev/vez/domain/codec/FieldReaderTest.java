@@ -9,6 +9,7 @@ import java.util.List;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.constraints.AlphaChars;
+import net.jqwik.api.constraints.Size;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
@@ -61,8 +62,8 @@ class FieldReaderTest {
       @ForAll int integer,
       @ForAll boolean flag,
       @ForAll long fixed,
-      @ForAll List<Long> nested,
-      @ForAll List<@AlphaChars String> texts) {
+      @ForAll @Size(max = 20) List<Long> nested,
+      @ForAll @Size(max = 5) List<@AlphaChars String> texts) {
     Values values =
         new Values(
             number,

@@ -36,11 +36,9 @@ import java.util.Map;
 import java.util.Random;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.Arguments;
-import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /**
  * Lanes with many messages and many lanes. The property {@code vez.lanes} sets the size: 100,000
@@ -79,17 +77,17 @@ class LaneScaleTest {
         .containsExactly("import", "");
   }
 
-  static Stream<Arguments> shares() {
-    return Stream.of(Sharing.values())
-        .flatMap(sharing -> Stream.of(1, 100, LANES).map(lanes -> Arguments.of(sharing, lanes)));
-  }
-
   @ParameterizedTest
-  @MethodSource("shares")
-  void shouldGiveATenantWithLanesTheSameShare(Sharing sharing, int lanes) {
+  @EnumSource
+  void shouldGiveATenantWithLanesTheSameShare(Sharing sharing) {
     long withoutLanes = new LaneScaleTest().share(sharing, 0);
 
-    assertThat(share(sharing, lanes)).isEqualTo(withoutLanes).isBetween(470L, 530L);
+    assertThat(withoutLanes).isBetween(470L, 530L);
+    for (int lanes : List.of(1, 100, LANES)) {
+      assertThat(new LaneScaleTest().share(sharing, lanes))
+          .as("with %d lanes", lanes)
+          .isEqualTo(withoutLanes);
+    }
   }
 
   /** Returns a tenant's share of the worker time next to a tenant without lanes, in thousandths. */

@@ -4,7 +4,6 @@ import net.jqwik.api.PropertyDefaults;
 import net.jqwik.api.Tag;
 
 /** The same properties with more sequences of entries. */
-@Tag("long")
-@Tag("rotation-0")
+@Tag("extended")
 @PropertyDefaults(tries = 60)
 final class LongStateProperties extends StateProperties {}

@@ -20,6 +20,7 @@ import java.lang.reflect.Proxy;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -180,6 +181,7 @@ class LongestWaitsTest {
   /** Whatever the number of keys and queues, none of them may use up the reads of the others. */
   @ParameterizedTest
   @CsvSource({"2, 65", "2, 5000", "3, 1000", "100, 70"})
+  @Tag("ci")
   void shouldFindTheWaitOfEachQueueAfterARestart(int queues, int keys) {
     List<QueueId> ids = IntStream.range(0, queues).mapToObj(i -> new QueueId(100, i)).toList();
     for (QueueId id : ids) {

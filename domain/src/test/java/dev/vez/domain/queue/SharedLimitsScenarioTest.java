@@ -42,6 +42,7 @@ import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.constraints.IntRange;
 import net.jqwik.api.constraints.Size;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -165,6 +166,7 @@ class SharedLimitsScenarioTest {
    * capacity more than once a second.
    */
   @Property(tries = 15)
+  @net.jqwik.api.Tag("ci")
   void shouldStarveNoFlow(
       @ForAll @Size(3) List<@IntRange(min = 2, max = 12) Integer> rates,
       @ForAll @IntRange(min = 1, max = 3) int burst) {
@@ -212,6 +214,7 @@ class SharedLimitsScenarioTest {
    */
   @ParameterizedTest
   @ValueSource(longs = {SECOND / 10, 10 * SECOND, 10 * MINUTE})
+  @Tag("ci")
   void shouldNotStarveAFlowThatNeedsSeveralSlots(long jobMicros) {
     Broker broker = twoSlots();
     Map<String, Integer> served = new TreeMap<>();
@@ -229,6 +232,7 @@ class SharedLimitsScenarioTest {
 
   /** A slot is not kept for a flow that lacks another one for a long time. */
   @Test
+  @Tag("ci")
   void shouldUseASlotWhileAnotherOneIsOccupiedForLong() {
     Broker broker = twoSlots();
     int[] served = {0, 0};
@@ -248,6 +252,7 @@ class SharedLimitsScenarioTest {
 
   /** Many flows that lack the same slot do not keep another one idle one after the other. */
   @Test
+  @Tag("ci")
   void shouldUseASlotWhileManyFlowsLackAnotherOne() {
     Broker broker = new Broker();
     broker.change(new CatalogueChange.SetConcurrency("a", 0));

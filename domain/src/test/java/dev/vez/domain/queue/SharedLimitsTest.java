@@ -217,6 +217,7 @@ class SharedLimitsTest {
   /** Otherwise, a script that invents shared limits could fill the memory. */
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
+  @Tag("ci")
   void shouldLetOnlyThatQueueWaitWhichUsesTooManyLimitsOfAPattern(boolean isReopening) {
     GroupFixture small =
         new GroupFixture(new GroupSettings(1, 100, 100, 100, 100, 100, 0), 4_000, isReopening);
@@ -349,7 +350,7 @@ class SharedLimitsTest {
 
   /** Scripts that invent shared limits could otherwise fill the memory of all nodes. */
   @Test
-  @Tag("long")
+  @Tag("extended")
   void shouldPauseTheTenantIfAQueueHasPausedTooManySharedLimits() {
     GroupSettings settings = new GroupSettings(1, 10_000, 16_000, 10_000, 1_000, 1_000, 0);
     GroupFixture running = GroupFixture.withQueue(settings);

@@ -207,7 +207,7 @@ class ThrottleProperties {
   }
 
   /** Queues that share a bucket get the same number of tokens, within one. */
-  @Property(tries = 40)
+  @Property(tries = 100)
   void shouldShareABucketAmongQueuesInTurns(
       @ForAll @IntRange(min = 2, max = 5) int queues,
       @ForAll @Size(min = 1, max = 30) List<@IntRange(min = 1, max = 4_000) Integer> millis,

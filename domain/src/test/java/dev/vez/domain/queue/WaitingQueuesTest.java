@@ -31,6 +31,7 @@ import java.lang.management.ManagementFactory;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Many queues whose messages wait for one limit. */
@@ -50,6 +51,7 @@ class WaitingQueuesTest {
 
   /** Many pauses can end at the same time. */
   @Test
+  @Tag("ci")
   void shouldNotDoMoreWorkIfMoreLimitsHaveCapacity() {
     assertThat(bytesPerDeliveryOf(8_000)).isLessThan(3 * bytesPerDeliveryOf(100) / 2);
   }

@@ -33,6 +33,7 @@ import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -165,6 +166,7 @@ class BoundKeyLimitsTest {
   }
 
   @Test
+  @Tag("ci")
   void shouldLimitKeptOutcomes() {
     for (int from = 0; from < RECORDS; from += BACKLOG) {
       List<String> keys = IntStream.range(from, from + BACKLOG).mapToObj(i -> "k" + i).toList();
@@ -180,6 +182,7 @@ class BoundKeyLimitsTest {
   }
 
   @Test
+  @Tag("ci")
   void shouldLimitIdempotencyKeysAlsoAfterTheLastMessageAndARestart() {
     for (int round = 0; round < RECORDS / 1_000; round++) {
       String prefix = round + "-";
@@ -200,6 +203,7 @@ class BoundKeyLimitsTest {
   }
 
   @Test
+  @Tag("ci")
   void shouldCountRetryKeysAndBatchesForAsLongAsTheyAreStored() {
     for (int round = 0; round < RECORDS / BACKLOG - 1; round++) {
       publishAll("acme", BACKLOG, i -> followUp("k" + i, 60_000));
@@ -218,6 +222,7 @@ class BoundKeyLimitsTest {
 
   /** Each version of a page stays in the store for as long as the first one. */
   @Test
+  @Tag("ci")
   void shouldCountARetryKeyThatIsUsedAgainForItsLongestWindow() {
     for (int i = 1; i < RECORDS / 1_000; i++) {
       String prefix = i + "-";
@@ -236,6 +241,7 @@ class BoundKeyLimitsTest {
   }
 
   @Test
+  @Tag("ci")
   void shouldNotLimitTheKeysOfAProducerThatMayNameAnyTenant() {
     for (int round = 0; round <= RECORDS / 1_000; round++) {
       String prefix = round + "-";

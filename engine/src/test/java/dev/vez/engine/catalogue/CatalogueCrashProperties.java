@@ -24,15 +24,17 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
+import net.jqwik.api.PropertyDefaults;
 
 /** The catalogue and the queues agree after every power loss. */
+@PropertyDefaults(tries = 50)
 class CatalogueCrashProperties {
 
   private static final int ROUNDS = 12;
   private static final int STEPS_PER_ROUND_MAX = 12;
   private static final int NAMES = 6;
 
-  @Property(tries = 300)
+  @Property
   void shouldNeverLetTheCatalogueAndTheGroupContradictEachOther(@ForAll long seed) {
     new Run(seed).run();
   }

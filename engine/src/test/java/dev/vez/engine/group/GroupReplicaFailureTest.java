@@ -306,7 +306,7 @@ class GroupReplicaFailureTest {
 
   private static boolean hasEnded(Thread thread) {
     try {
-      return thread.join(Duration.ofSeconds(10));
+      return thread.join(Duration.ofMinutes(1));
     } catch (InterruptedException e) {
       throw new AssertionError(e);
     }

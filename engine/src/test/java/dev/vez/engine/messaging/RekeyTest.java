@@ -30,6 +30,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Rekeying messages that are already in a queue, with the whole engine. */
@@ -139,6 +140,7 @@ class RekeyTest {
 
   /** The log of a cluster accepts the largest message and 1 MiB, which is 1,088 KiB or more. */
   @Test
+  @Tag("extended")
   void shouldDivideLongNamesAmongEntries() {
     TestNode small = new TestNode();
     small.useConsensus(

@@ -15,6 +15,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -58,6 +59,7 @@ class ScheduleTimesTest {
   @ParameterizedTest
   @ValueSource(
       strings = {"America/New_York", "America/Havana", "Australia/Lord_Howe", "Africa/Casablanca"})
+  @Tag("ci")
   void shouldRunDailyScheduleOnceOnEachDayOfTheYear(String zone) {
     for (String cron : List.of("0 0 * * *", "45 1 * * *", "15 2 * * *")) {
       LocalDateTime start = LocalDateTime.parse("2026-12-31T12:00");

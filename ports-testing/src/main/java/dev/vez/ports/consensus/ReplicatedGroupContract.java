@@ -13,18 +13,14 @@ import dev.vez.ports.consensus.ProposalResult.NotLeader;
 import dev.vez.ports.consensus.ProposalResult.Unknown;
 import dev.vez.ports.consensus.RecordingListener.Heard;
 import dev.vez.ports.consensus.ReplicaCluster.Leadership;
-import dev.vez.ports.runtime.Conditions;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
-import java.util.function.BooleanSupplier;
 import java.util.function.LongConsumer;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -34,84 +30,18 @@ import org.junit.jupiter.api.Test;
  * <p>On a busy machine, the leader can change at any time. A test that needs a stable leader uses
  * {@code ReplicaCluster.underOneLeader}.
  */
-public abstract class ReplicatedGroupContract {
-
-  private static final int VOTERS = 3;
+public abstract class ReplicatedGroupContract extends FailoverContract {
 
   /** Enough entries to purge the first segments of a log whose segments have at most 1 MiB. */
   private static final int PURGE_ENTRIES = 200;
 
   private static final int PURGE_ENTRY_BYTES = 32 * 1024;
 
-  private ReplicaCluster cluster;
-
-  /**
-   * Opens the consensus of a node, based on the files of its earlier runs in this test. A proposal
-   * without a decision must be reported as unknown after 5 s, a membership change after 20 s. After
-   * a snapshot, the log must be purged up to it, except for at most 1 MiB.
-   */
-  protected abstract ConsensusGroupFactory open(long nodeId);
-
-  /** Returns the address of a node, whether it is running or not. */
-  protected abstract String address(long nodeId);
-
-  /** Waits until {@code condition} is true, or fails after a timeout. */
-  protected void await(BooleanSupplier condition) {
-    Conditions.await(condition);
-  }
-
-  /** Runs tasks of different nodes, sequentially or in parallel. */
-  protected void runAll(List<Runnable> tasks) {
-    tasks.forEach(Runnable::run);
-  }
-
   /** Returns the maximum size of an entry in bytes. */
   protected abstract int entryBytesMax();
 
   /** Returns the number of entries after which a snapshot is taken automatically. */
   protected abstract int snapshotThreshold();
-
-  @BeforeEach
-  protected void startCluster() {
-    cluster = new ReplicaCluster(this::open, this::address, this::await, this::runAll);
-    cluster.startVoters(VOTERS);
-    cluster.awaitLeader();
-    // A member without entries may have lost its disk, so its vote would not count.
-    cluster.write(1);
-    cluster.assertAgreed();
-  }
-
-  @AfterEach
-  void stopCluster() {
-    cluster.close();
-    assertThat(cluster.replicas()).allSatisfy(it -> assertThat(it.violations()).isEmpty());
-    assertThat(cluster.refusedAndHeld()).as("reported as not appended, but committed").isEmpty();
-  }
-
-  @Test
-  void shouldHandTheSameEntriesToAllMembers() {
-    cluster.write(100);
-
-    cluster.assertAgreed();
-  }
-
-  @Test
-  void shouldTellAllMembersWhoLeads() {
-    cluster.await(
-        () ->
-            cluster.running().stream()
-                .filter(it -> it.leaderTerm() > 0)
-                .anyMatch(leader -> cluster.running().stream().allMatch(it -> knows(it, leader))));
-
-    assertThat(cluster.awaitLeader().group().view().members())
-        .containsExactly(cluster.voter(1), cluster.voter(2), cluster.voter(3));
-  }
-
-  private static boolean knows(Replica replica, Replica leader) {
-    return replica.listener().leaderNodeId() == leader.nodeId()
-        && replica.group().view().leaderNodeId() == leader.nodeId()
-        && replica.group().view().term() == leader.leaderTerm();
-  }
 
   @Test
   void shouldRefuseProposalsAtAFollower() {
@@ -127,22 +57,6 @@ public abstract class ReplicatedGroupContract {
     assertThat(answer).isInstanceOf(NotLeader.class);
     cluster.assertAgreed();
     assertThat(cluster.refusedAndHeld()).isEmpty();
-  }
-
-  @Test
-  void shouldLoseNoAnsweredEntryWhenTheLeaderCrashes() {
-    cluster.write(50);
-    Replica first = cluster.awaitLeader();
-    long firstTerm = first.leaderTerm();
-
-    first.crash();
-    Replica second = cluster.awaitLeader();
-    cluster.write(50);
-
-    assertThat(second.group().view().term()).isGreaterThan(firstTerm);
-    cluster.assertAgreed();
-    cluster.start(first);
-    cluster.assertAgreed();
   }
 
   @Test
@@ -236,20 +150,6 @@ public abstract class ReplicatedGroupContract {
 
     cluster.assertAgreed();
     assertThat(follower.listener().snapshotsInstalled()).isZero();
-  }
-
-  @Test
-  void shouldKeepEveryAnsweredEntryWhenAllMembersCrash() {
-    cluster.write(50);
-    long term = cluster.awaitLeader().leaderTerm();
-    cluster.running().forEach(Replica::crash);
-
-    cluster.replicas().forEach(cluster::start);
-    Replica leader = cluster.awaitLeader();
-    cluster.write(10);
-
-    assertThat(leader.group().view().term()).isGreaterThan(term);
-    cluster.assertAgreed();
   }
 
   @Test

@@ -46,6 +46,24 @@ public abstract class SeveralGroupsContract {
   }
 
   @Test
+  @Tag("ci")
+  void shouldElectALeaderAlthoughAFounderIsMissing() {
+    ReplicaCluster group = group(Integer.MAX_VALUE);
+    List<GroupMember> founders = List.of(group.voter(3), group.voter(1), group.voter(2));
+    node(1);
+    node(2);
+
+    group.startNew(3, founders);
+    group.startNew(1, founders);
+    group.write(1);
+
+    group.startNew(2, founders);
+    group.write(1);
+    group.assertAgreed();
+  }
+
+  @Test
+  @Tag("timing")
   void shouldElectTheFirstFounderWithoutATimeoutAlthoughAnotherIsMissing() {
     ReplicaCluster group = group(Integer.MAX_VALUE);
     List<GroupMember> founders = List.of(group.voter(3), group.voter(1), group.voter(2));
@@ -60,12 +78,10 @@ public abstract class SeveralGroupsContract {
     assertThat(group.awaitLeadership()).isEqualTo(new ReplicaCluster.Leadership(first, 1));
     assertThat(Duration.ofNanos(System.nanoTime() - start).toMillis())
         .isLessThan(ELECTION_MILLIS * 5 / 6);
-    group.startNew(2, founders);
-    group.write(1);
-    group.assertAgreed();
   }
 
   @Test
+  @Tag("ci")
   void shouldAddANodeAgainThatHasDeletedItsReplica() {
     ReplicaCluster group = started(1);
     Replica leader = group.awaitLeader();
@@ -99,6 +115,7 @@ public abstract class SeveralGroupsContract {
   }
 
   @Test
+  @Tag("ci")
   void shouldOpenUseAndDeleteAGroupWhileAnotherIsBlocked() {
     ReplicaCluster blocked = started(0);
     List<Replica> followers = blocked.followers();
@@ -119,7 +136,7 @@ public abstract class SeveralGroupsContract {
   }
 
   @Test
-  @Tag("long")
+  @Tag("consensus")
   void shouldLeaveNothingBehindOfGroupsThatComeAndGoConcurrently() {
     useAndDelete(1);
     int threads = Thread.getAllStackTraces().size();

@@ -4,6 +4,8 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509ExtendedKeyManager;
@@ -20,10 +22,17 @@ public final class TestNodeTls {
 
   private static final char[] PASSWORD = "not a secret".toCharArray();
 
+  /** Decrypting a key takes longer than most tests. */
+  private static final Map<Long, NodeTls> LOADED = new ConcurrentHashMap<>();
+
   private TestNodeTls() {}
 
   /** Returns the settings of a node. */
   public static NodeTls of(long nodeId) {
+    return LOADED.computeIfAbsent(nodeId, TestNodeTls::create);
+  }
+
+  private static NodeTls create(long nodeId) {
     try {
       KeyStore all = load();
       KeyStore own = KeyStore.getInstance("PKCS12");
@@ -35,7 +44,8 @@ public final class TestNodeTls {
       for (int node = 1; node <= 3; node++) {
         trusted.setCertificateEntry("node-" + node, all.getCertificate("node-" + node));
       }
-      KeyManagerFactory keys = KeyManagerFactory.getInstance("PKIX");
+      // The algorithm PKIX would decrypt the key again in every handshake.
+      KeyManagerFactory keys = KeyManagerFactory.getInstance("SunX509");
       keys.init(own, PASSWORD);
       TrustManagerFactory trust = TrustManagerFactory.getInstance("PKIX");
       trust.init(trusted);

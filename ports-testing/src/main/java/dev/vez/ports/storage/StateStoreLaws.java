@@ -15,6 +15,7 @@ import net.jqwik.api.Arbitraries;
 import net.jqwik.api.Arbitrary;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
+import net.jqwik.api.PropertyDefaults;
 import net.jqwik.api.Provide;
 import net.jqwik.api.Tuple;
 import net.jqwik.api.lifecycle.AfterTry;
@@ -23,6 +24,7 @@ import net.jqwik.api.lifecycle.BeforeTry;
 /**
  * A store behaves like a sorted map, whatever is written to it and however often it is reopened.
  */
+@PropertyDefaults(tries = 40)
 public abstract class StateStoreLaws {
 
   private static final int GROUP = 1;
@@ -54,7 +56,7 @@ public abstract class StateStoreLaws {
     }
   }
 
-  @Property(tries = 40)
+  @Property
   void shouldHoldWhatASortedMapHolds(@ForAll("steps") List<Step> steps) {
     var model = new RecordImage();
     try (var stores = openStores(folder.resolve("data"))) {

@@ -3,7 +3,6 @@ package dev.vez.simulation.mutant;
 import dev.vez.simulation.RunPlan;
 import dev.vez.simulation.RunReport;
 import dev.vez.simulation.Simulation;
-import dev.vez.simulation.world.NodeFactory;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -24,10 +23,5 @@ public interface Broker {
   /** Runs a plan. */
   default RunReport run(RunPlan plan) {
     return run(plan, null);
-  }
-
-  /** Returns a broker whose nodes are assembled differently. */
-  static Broker fitted(NodeFactory fittings) {
-    return (plan, tracePrinter) -> Simulation.run(plan.with(fittings), tracePrinter);
   }
 }

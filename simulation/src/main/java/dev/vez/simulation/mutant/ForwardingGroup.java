@@ -21,7 +21,7 @@ class ForwardingGroup implements ConsensusGroup {
     this.group = group;
   }
 
-  ConsensusListener listener() {
+  private ConsensusListener listener() {
     ConsensusListener current = listener;
     if (current == null) {
       throw new IllegalStateException("The group has not been started");
@@ -31,14 +31,6 @@ class ForwardingGroup implements ConsensusGroup {
 
   void onCommitted(long index, long term, byte[] entry) {
     listener().onCommitted(index, term, entry);
-  }
-
-  void onLeadershipLost(long term) {
-    listener().onLeadershipLost(term);
-  }
-
-  CompletionStage<AppliedPosition> onSnapshotInstalled(Path folder) {
-    return listener().onSnapshotInstalled(folder);
   }
 
   @Override
@@ -102,7 +94,7 @@ class ForwardingGroup implements ConsensusGroup {
 
     @Override
     public void onLeadershipLost(long term) {
-      ForwardingGroup.this.onLeadershipLost(term);
+      listener().onLeadershipLost(term);
     }
 
     @Override
@@ -117,7 +109,7 @@ class ForwardingGroup implements ConsensusGroup {
 
     @Override
     public CompletionStage<AppliedPosition> onSnapshotInstalled(Path folder) {
-      return ForwardingGroup.this.onSnapshotInstalled(folder);
+      return listener().onSnapshotInstalled(folder);
     }
 
     @Override

@@ -2,66 +2,82 @@ package dev.vez.simulation.mutant;
 
 import dev.vez.simulation.RunPlan;
 import dev.vez.simulation.RunReport;
+import dev.vez.simulation.Simulation;
 import dev.vez.simulation.audit.Invariant;
 import dev.vez.simulation.workload.Feature;
+import dev.vez.simulation.workload.GroupPlan;
+import dev.vez.simulation.workload.Scenario;
 import dev.vez.simulation.world.NodeFactory;
-import java.util.EnumSet;
+import java.util.Comparator;
+import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A broker with one deliberate defect, of a kind that other brokers have had.
+ * A broker with one deliberate defect, which shows that the check of one invariant can fail.
  *
+ * @param invariant the invariant that must detect the defect; its runs check no other
  * @param name short and unique, such as {@code ack-without-fence}
  * @param what the defect in one sentence
- * @param seenIn a project that had such a defect, empty if none is known
- * @param broker the broker
- * @param heeded the invariants that may detect it: all, or those for which it was written
+ * @param fittings assembles nodes with the defect
  * @param features the optional parts of the workload that its runs use
+ * @param suits whether the defect can have an effect in a run
  */
 public record Mutant(
+    Invariant invariant,
     String name,
     String what,
-    String seenIn,
-    Broker broker,
-    Set<Invariant> heeded,
-    Set<Feature> features) {
+    NodeFactory fittings,
+    Set<Feature> features,
+    Predicate<RunPlan> suits)
+    implements Broker {
+
+  private static final long SEED_MAX = 100_000;
 
   public Mutant {
-    if (!name.matches("[a-z][a-z0-9-]*")) {
-      throw new IllegalArgumentException(
-          "Expected a name of lower-case letters, digits and hyphens, but got " + name);
-    }
-    heeded = Set.copyOf(heeded);
     features = Set.copyOf(features);
   }
 
-  /** Creates a mutant that any invariant may detect. */
-  public Mutant(String name, String what, String seenIn, Broker broker) {
-    this(name, what, seenIn, broker, EnumSet.allOf(Invariant.class), Set.of());
+  Mutant(Invariant invariant, String name, String what, NodeFactory fittings) {
+    this(invariant, name, what, fittings, Set.of(), _ -> true);
   }
 
-  /** Creates a mutant whose nodes are assembled differently. */
-  public Mutant(String name, String what, String seenIn, NodeFactory fittings) {
-    this(name, what, seenIn, Broker.fitted(fittings));
+  /** Returns a copy whose runs use these features. */
+  Mutant needing(Feature... needed) {
+    return new Mutant(invariant, name, what, fittings, Set.of(needed), suits);
   }
 
-  /**
-   * Returns a copy that only this invariant may detect, because others would detect how the mutant
-   * is made.
-   */
-  public Mutant foundBy(Invariant invariant) {
-    return new Mutant(name, what, seenIn, broker, Set.of(invariant), features);
+  /** Returns a copy that only suits runs with such a scenario. */
+  Mutant when(Predicate<Scenario> condition) {
+    return whenPlan(plan -> condition.test(plan.scenario()));
   }
 
-  /** Returns a copy whose runs use these features, without which the defect has no effect. */
-  public Mutant needing(Feature... needed) {
-    return new Mutant(name, what, seenIn, broker, heeded, Set.of(needed));
+  /** Returns a copy that only suits runs with such Raft groups. */
+  Mutant whenGroups(Predicate<GroupPlan> condition) {
+    return needing(Feature.GROUPS).whenPlan(plan -> condition.test(plan.groups()));
   }
 
-  /** Runs a plan with the features of this mutant, and only the invariants that may detect it. */
+  private Mutant whenPlan(Predicate<RunPlan> condition) {
+    return new Mutant(invariant, name, what, fittings, features, suits.and(condition));
+  }
+
+  /** Returns this many runs that suit the mutant. Those with few nodes are fast, and come first. */
+  List<RunPlan> plans(int count) {
+    return LongStream.rangeClosed(1, SEED_MAX)
+        .mapToObj(seed -> RunPlan.of(seed).using(features))
+        .filter(plan -> plan.scenario().features().containsAll(features))
+        .filter(suits)
+        .limit(count)
+        .sorted(Comparator.comparingInt(plan -> plan.scenario().nodes()))
+        .toList();
+  }
+
+  @Override
   public RunReport run(RunPlan plan, @Nullable Consumer<String> tracePrinter) {
-    return broker.run(plan.using(features).heeding(heeded), tracePrinter);
+    return Simulation.run(
+        plan.with(fittings).using(features).heeding(Set.of(invariant)), tracePrinter);
   }
 }

@@ -12,32 +12,7 @@ public final class Mutants {
   /** Returns all mutants in a fixed order. */
   public static List<Mutant> all() {
     return Stream.of(
-            EntryMutants.all(),
-            StoreMutants.all(),
-            ReplicationMutants.all(),
-            EdgeMutants.all(),
-            ThrottleMutants.all(),
-            ConcurrencyMutants.all(),
-            SchedulingMutants.all(),
-            FailureMutants.all(),
-            VerdictMutants.all(),
-            DeadLetterMutants.all(),
-            FairnessMutants.all(),
-            IdempotencyMutants.all(),
-            TimingMutants.all(),
-            ClockMutants.all(),
-            ConflictMutants.all(),
-            BatchMutants.all(),
-            ScheduleMutants.all(),
-            RepairMutants.all(),
-            TenantMutants.all(),
-            AccessMutants.all(),
-            MaintenanceMutants.all(),
-            StopMutants.all(),
-            LaneMutants.all(),
-            SettingsMutants.all(),
-            FastPathMutants.all(),
-            GroupMutants.all())
+            MessagingMutants.all(), EntryMutants.all(), StoreMutants.all(), NodeMutants.all())
         .flatMap(List::stream)
         .toList();
   }

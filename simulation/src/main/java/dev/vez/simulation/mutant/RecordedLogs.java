@@ -47,7 +47,7 @@ public final class RecordedLogs {
       var _ =
           Simulation.run(
               plan.with(
-                  Patches.consensusByGroup(
+                  Wrappers.consensus(
                       (group, number) ->
                           new Recorder(
                               group, logs.computeIfAbsent(number, _ -> new TreeMap<>())))));

@@ -1,95 +1,80 @@
 package dev.vez.simulation.mutant;
 
+import dev.vez.domain.config.Setting;
+import dev.vez.domain.config.Settings;
 import dev.vez.domain.id.MessagePosition;
 import dev.vez.domain.id.QueueId;
-import dev.vez.domain.message.Bytes;
 import dev.vez.domain.message.MessageMetadata;
-import dev.vez.domain.record.ConsumerRecord;
-import dev.vez.domain.record.FlowRecord;
 import dev.vez.domain.record.GroupRecord;
+import dev.vez.domain.record.IdempotencyKeyRecord;
+import dev.vez.domain.record.KeyState;
+import dev.vez.domain.record.LaneTimerRecord;
 import dev.vez.domain.record.LeaseRecord;
 import dev.vez.domain.record.MessageRecord;
 import dev.vez.domain.record.Mutation;
-import dev.vez.domain.record.PayloadRecord;
+import dev.vez.domain.record.QueueRecord;
 import dev.vez.domain.record.RecordKey;
 import dev.vez.domain.record.StateRecord;
+import dev.vez.domain.record.SweepTask;
 import dev.vez.domain.record.UniqueKeyRecord;
 import dev.vez.ports.storage.StoreException;
-import dev.vez.ports.storage.StoreWrite;
 import dev.vez.simulation.audit.Invariant;
+import dev.vez.simulation.workload.Feature;
+import dev.vez.simulation.workload.Scenario;
 import dev.vez.simulation.world.NodeFactory;
+import java.util.Collections;
 import java.util.List;
-import java.util.Optional;
-import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 
-/** Stores that lose or alter records. */
+/**
+ * Stores that lose or alter records. The checks read what the store writes, so a wrong record also
+ * stands in for a wrong rule of the state machine, which no port can change.
+ */
 final class StoreMutants {
 
   private StoreMutants() {}
 
   static List<Mutant> all() {
+    return Stream.of(calls(), lostWrites(), wrongRecords()).flatMap(List::stream).toList();
+  }
+
+  private static List<Mutant> calls() {
     return List.of(
         new Mutant(
-            "sync-does-nothing",
-            "Acknowledged data is not synced.",
-            "nats-server#7564, etcd#14370",
-            Patches.store(
-                store ->
-                    new ForwardingStore(store) {
-                      @Override
-                      public void sync() {}
-                    })),
+                Invariant.NO_CREATED_QUEUE_LOST,
+                "sync-does-nothing",
+                "Acknowledged data is not synced.",
+                Wrappers.store(
+                    store ->
+                        new ForwardingStore(store) {
+                          @Override
+                          public void sync() {}
+                        }))
+            .when(it -> it.nodes() == 1 && it.faults().crashOneInEvents() > 0),
         new Mutant(
-            "sync-error-swallowed",
-            "A failed sync is reported as successful.",
-            "PostgreSQL before 12",
-            Patches.store(
-                store ->
-                    new ForwardingStore(store) {
-                      @Override
-                      public void sync() {
-                        quietly(store::sync);
-                      }
-                    })),
+                Invariant.FAILED_GROUP_ANSWERS_NOTHING,
+                "sync-error-swallowed",
+                "A failed sync is reported as successful.",
+                Wrappers.store(
+                    store ->
+                        new ForwardingStore(store) {
+                          @Override
+                          public void sync() {
+                            try {
+                              store.sync();
+                            } catch (StoreException swallowed) {
+                              // Swallowing the exception is the defect.
+                            }
+                          }
+                        }))
+            .when(it -> it.nodes() == 1 && it.faults().syncErrorOneIn() > 0),
         new Mutant(
-            "write-error-swallowed",
-            "A failed write is reported as successful.",
-            "",
-            Patches.store(
-                store ->
-                    new ForwardingStore(store) {
-                      @Override
-                      public void write(StoreWrite write) {
-                        quietly(() -> store.write(write));
-                      }
-                    })),
-        missing("consumers", "", it -> it instanceof ConsumerRecord),
-        missing("flows", "Temporal", it -> it instanceof FlowRecord),
-        missing("leases", "", it -> it instanceof LeaseRecord),
-        missing("log-time", "", it -> it instanceof GroupRecord),
-        missing("messages", "", it -> it instanceof MessageRecord),
-        missing("payloads", "", it -> it instanceof PayloadRecord),
-        missing("names", "", it -> it instanceof UniqueKeyRecord)
-            .foundBy(Invariant.MESSAGE_IN_EXACTLY_ONE_PLACE),
-        left("lease", "", RecordKey.Type.LEASE),
-        left("message", "", RecordKey.Type.MESSAGE),
-        left("consumer", "", RecordKey.Type.CONSUMER),
-        left("payload", "", RecordKey.Type.PAYLOAD),
-        left("flow", "", RecordKey.Type.FLOW),
-        new Mutant(
-            "deleted-rows-stay",
-            "The rows of a deleted queue remain in the store.",
-            "",
-            Patches.dropping(mutation -> mutation instanceof Mutation.RemoveQueue)),
-        forgotten("leases", "", RecordKey.Type.LEASE),
-        forgotten("consumers", "", RecordKey.Type.CONSUMER),
-        forgotten("flows", "nats-server#7556", RecordKey.Type.FLOW),
-        new Mutant(
+            Invariant.DRAINS,
             "page-skips-a-message",
             "A page of a flow omits its first message.",
-            "Redpanda 21.10.1",
-            Patches.store(
+            Wrappers.store(
                 store ->
                     new ForwardingStore(store) {
                       @Override
@@ -101,106 +86,188 @@ final class StoreMutants {
                       }
                     })),
         new Mutant(
-            "attempts-not-kept",
-            "Messages are written to the store without their attempts.",
-            "",
-            Patches.store(
-                store ->
-                    new ForwardingStore(store) {
-                      @Override
-                      public void write(StoreWrite write) {
-                        store.write(
-                            new StoreWrite(
-                                write.position(),
-                                write.mutations().stream()
-                                    .map(StoreMutants::withoutAttempts)
-                                    .toList()));
-                      }
-                    })),
+            Invariant.BLOCKED_TENANTS_COST_NOTHING,
+            "flows-rewritten",
+            "A tenant is written again and again without a change.",
+            Wrappers.writing(
+                mutations ->
+                    mutations.stream()
+                        .flatMap(
+                            it ->
+                                Collections.nCopies(puts(it, RecordKey.Type.FLOW) ? 100 : 1, it)
+                                    .stream())
+                        .toList())));
+  }
+
+  private static List<Mutant> lostWrites() {
+    return List.of(
         new Mutant(
-            "payload-of-another",
-            "A message is read with the payload of the previous one.",
-            "",
-            Patches.store(
-                store ->
-                    new ForwardingStore(store) {
-                      @Override
-                      public Optional<Bytes> readPayload(QueueId queue, MessagePosition published) {
-                        Optional<Bytes> before =
-                            store.readPayload(queue, new MessagePosition(published.index() - 1, 0));
-                        return before.isPresent() ? before : store.readPayload(queue, published);
-                      }
-                    })));
+            Invariant.MESSAGE_IN_EXACTLY_ONE_PLACE,
+            "leased-message-stays-pending",
+            "A message stays pending in the store when it is leased.",
+            dropping(it -> removes(it, RecordKey.Type.MESSAGE))),
+        new Mutant(
+            Invariant.DIGEST_EQUALS_RECOUNT,
+            "consumers-not-stored",
+            "The store does not write consumers.",
+            dropping(it -> puts(it, RecordKey.Type.CONSUMER))),
+        new Mutant(
+                Invariant.ONE_MESSAGE_PER_KEY,
+                "idempotency-keys-not-stored",
+                "The store does not write idempotency keys.",
+                dropping(it -> it instanceof Mutation.Put(IdempotencyKeyRecord _, _)))
+            .when(it -> it.keyedPercent() > 0),
+        new Mutant(
+                Invariant.OUTCOME_KEPT,
+                "outcomes-not-stored",
+                "The store does not write the outcomes of jobs.",
+                dropping(
+                    it ->
+                        it instanceof Mutation.Put(UniqueKeyRecord key, _)
+                            && key.state() instanceof KeyState.Outcome))
+            .needing(Feature.RESULTS),
+        new Mutant(
+                Invariant.LANES_ADVANCE,
+                "lane-timers-not-stored",
+                "The store does not write the timers of lanes.",
+                dropping(it -> it instanceof Mutation.Put(LaneTimerRecord _, _)))
+            .needing(Feature.LANES),
+        new Mutant(
+            Invariant.WAITING_EXPLAINED,
+            "leases-not-stored",
+            "The store does not write leases, so a recovered node wants too few workers.",
+            dropping(it -> puts(it, RecordKey.Type.LEASE))),
+        new Mutant(
+            Invariant.WORK_CONSERVING,
+            "consumers-not-removed",
+            "A consumer that has left stays in the store with its credit, but gets no messages.",
+            dropping(it -> removes(it, RecordKey.Type.CONSUMER))),
+        new Mutant(
+                Invariant.ERASURE_COMPLETE,
+                "payloads-not-removed",
+                "The payloads of removed messages stay in the store.",
+                dropping(it -> removes(it, RecordKey.Type.PAYLOAD)))
+            .needing(Feature.ERASURES),
+        new Mutant(
+                Invariant.DELETED_GROUP_EMPTY,
+                "queue-outlasts-group",
+                "A deleted queue stays in the catalogue, even when its Raft group is deleted.",
+                dropping(it -> removes(it, RecordKey.Type.CATALOGUE)))
+            .whenGroups(it -> it.churnEveryMillis() > 0),
+        new Mutant(
+                Invariant.PURGE_EXACT,
+                "purge-leaves-messages",
+                "The pending messages that a purge removes stay in the store.",
+                Wrappers.writing(
+                    mutations ->
+                        mutations.stream().anyMatch(StoreMutants::isPurging)
+                            ? mutations.stream()
+                                .filter(it -> !removes(it, RecordKey.Type.MESSAGE))
+                                .toList()
+                            : mutations))
+            .when(Scenario::hasMaintenance));
   }
 
-  /** Never writes records of one kind. */
-  private static Mutant missing(String what, String seenIn, Predicate<StateRecord> isMeant) {
-    return new Mutant(
-        what + "-not-stored",
-        "The store does not write " + what + ".",
-        seenIn,
-        Patches.dropping(
-            mutation -> mutation instanceof Mutation.Put(var record, _) && isMeant.test(record)));
+  private static List<Mutant> wrongRecords() {
+    return List.of(
+        new Mutant(
+            Invariant.LOG_TIME_MONOTONIC,
+            "log-time-overflows",
+            "The stored log time overflows every second.",
+            storing(
+                GroupRecord.class,
+                it ->
+                    new GroupRecord(
+                        it.machineVersion(),
+                        it.logTimeMicros() % 1_000_000,
+                        it.settings(),
+                        it.turn(),
+                        it.clockOffsetMillis(),
+                        it.erasure(),
+                        it.erasedIndex()))),
+        new Mutant(
+            Invariant.ORDER_KEPT,
+            "order-not-kept",
+            "All queues are stored with keep_order, but their retries go behind other messages.",
+            storingSettings(it -> it.with(Setting.KEEP_ORDER, true))),
+        new Mutant(
+            Invariant.DEAD_LETTERS_FIND_THEIR_WAY,
+            "dead-letter-queue-ignored",
+            "Dead letters do not move to the queue that the stored settings name.",
+            storingSettings(it -> it.with(Setting.DEAD_LETTER_QUEUE, "other"))),
+        new Mutant(
+                Invariant.WORKER_TIME_CHARGED,
+                "running-jobs-not-charged",
+                "A lease is stored without the worker time that was charged for it.",
+                storing(LeaseRecord.class, it -> with(it, it.message(), 0)))
+            .when(Scenario::hasTenantSettings),
+        new Mutant(
+                Invariant.NO_TENANT_STARVES,
+                "two-limits-never-granted",
+                "No stored lease has two shared limits, although tenants wait for both.",
+                storing(
+                    LeaseRecord.class,
+                    it -> with(it, withOneLimit(it.message()), it.chargedMicros())))
+            .when(Scenario::isAboutLimits));
   }
 
-  /** Never removes rows of one kind. */
-  private static Mutant left(String what, String seenIn, RecordKey.Type type) {
-    return new Mutant(
-        what + "-rows-stay",
-        "The store does not remove the row of a deleted " + what + ".",
-        seenIn,
-        Patches.dropping(
-            mutation -> mutation instanceof Mutation.Remove(RecordKey key) && key.type() == type));
+  private static boolean puts(Mutation mutation, RecordKey.Type type) {
+    return mutation instanceof Mutation.Put(var record, _) && record.key().type() == type;
   }
 
-  /** Ignores rows of one kind during recovery. */
-  private static Mutant forgotten(String what, String seenIn, RecordKey.Type type) {
-    NodeFactory fittings =
-        Patches.store(
-            store ->
-                new ForwardingStore(store) {
-                  @Override
-                  public void scan(RecordKey.Type asked, Consumer<? super StateRecord> visitor) {
-                    if (asked != type) {
-                      store.scan(asked, visitor);
-                    }
-                  }
-                });
-    return new Mutant(
-        what + "-not-recovered",
-        "A restart or a snapshot loses the " + what + ".",
-        seenIn,
-        fittings);
+  private static boolean removes(Mutation mutation, RecordKey.Type type) {
+    return mutation instanceof Mutation.Remove(var key) && key.type() == type;
   }
 
-  private static Mutation withoutAttempts(Mutation mutation) {
-    if (mutation instanceof Mutation.Put(MessageRecord record, _)) {
-      MessageMetadata message = record.message();
-      return new Mutation.Put(
-          new MessageRecord(
-              record.queue(),
-              record.tenant(),
-              record.position(),
-              new MessageMetadata(
-                  message.id(),
-                  message.published(),
-                  message.weight(),
-                  message.sharedLimits(),
-                  message.amounts(),
-                  0,
-                  message.publishedAtMillis(),
-                  message.payloadHash(),
-                  message.failuresHash(),
-                  message.traits())));
-    }
-    return mutation;
+  private static boolean isPurging(Mutation mutation) {
+    return mutation instanceof Mutation.Put(QueueRecord queue, _)
+        && queue.sweeps().stream().anyMatch(it -> it.task() instanceof SweepTask.Purge);
   }
 
-  private static void quietly(Runnable task) {
-    try {
-      task.run();
-    } catch (StoreException swallowed) {
-      // Swallowing the exception is the defect.
-    }
+  private static NodeFactory dropping(Predicate<Mutation> isDropped) {
+    return Wrappers.writing(mutations -> mutations.stream().filter(isDropped.negate()).toList());
+  }
+
+  private static <R extends StateRecord> NodeFactory storing(
+      Class<R> type, UnaryOperator<R> change) {
+    UnaryOperator<Mutation> each =
+        mutation ->
+            mutation instanceof Mutation.Put(var record, _) && type.isInstance(record)
+                ? new Mutation.Put(change.apply(type.cast(record)))
+                : mutation;
+    return Wrappers.writing(mutations -> mutations.stream().map(each).toList());
+  }
+
+  private static NodeFactory storingSettings(UnaryOperator<Settings> change) {
+    return storing(
+        QueueRecord.class,
+        it ->
+            new QueueRecord(
+                it.id(),
+                change.apply(it.settings()),
+                it.deadLetters(),
+                it.clientId(),
+                it.sweeps()));
+  }
+
+  private static MessageMetadata withOneLimit(MessageMetadata message) {
+    return message.withWeightAndLimits(
+        message.weight(), message.sharedLimits().stream().limit(1).toList(), List.of());
+  }
+
+  private static LeaseRecord with(LeaseRecord lease, MessageMetadata message, long chargedMicros) {
+    return new LeaseRecord(
+        lease.queue(),
+        lease.id(),
+        lease.tenant(),
+        lease.position(),
+        message,
+        lease.consumer(),
+        lease.deadlineMicros(),
+        lease.state(),
+        lease.startMicros(),
+        chargedMicros,
+        lease.fate(),
+        lease.stopMicros());
   }
 }

@@ -1,6 +1,6 @@
 /**
- * Brokers with deliberate defects, which prove that the simulation detects such defects. A mutant
- * wraps ports, changes log entries, or patches classes that are loaded a second time for it alone.
+ * Brokers with deliberate defects, one for each invariant, which prove that its check can fail. A
+ * mutant wraps a port or the message API; the broker itself has no switch for mutants.
  */
 @NullMarked
 package dev.vez.simulation.mutant;

@@ -18,7 +18,7 @@ import dev.vez.simulation.world.SeededRandom;
  * @param lifeMillisMax longest duration of a subscription, 0 for unlimited
  * @param isPersistent whether consumers settle again if a node did not do so
  */
-record ConsumerBehaviour(
+public record ConsumerBehaviour(
     int windowMax,
     long takeMicrosMax,
     long workMicrosMax,

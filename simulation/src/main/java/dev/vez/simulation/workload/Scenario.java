@@ -315,7 +315,7 @@ public record Scenario(
    * Whether more messages are sent than two limits allow, and some need both. Other runs rarely get
    * so far that these would starve.
    */
-  boolean isAboutLimits() {
+  public boolean isAboutLimits() {
     return workers == null
         && !has(Feature.GROUPS)
         && !hasTenantSettings()
@@ -389,7 +389,7 @@ public record Scenario(
    * Whether some messages are delayed, expire, replace each other or are cancelled. Many are still
    * delivered at once.
    */
-  boolean hasSchedules() {
+  public boolean hasSchedules() {
     return workers == null && !isAboutLimits() && millis / 5 % 3 == 1; // Random, like isRouted().
   }
 

@@ -631,7 +631,7 @@ final class MessageLedger {
         && !isShared(before.queue())
         && (now == null ? deleted.stream().anyMatch(this::mayBeShared) : isShared(now.queue()))) {
       Bytes content = contents.get(before.message().published());
-      if (content != null) { // Some mutants lose contents.
+      if (content != null) {
         sharedDeadLetters.add(KeyReading.numberOf(content));
       }
     }

@@ -45,7 +45,7 @@ class DueAtOnceTest {
   private long messages;
 
   @Test
-  @Tag("long")
+  @Tag("ci")
   void shouldNotLetOtherTenantsWait() {
     long usual = new DueAtOnceTest().waitMillisP99(0);
 

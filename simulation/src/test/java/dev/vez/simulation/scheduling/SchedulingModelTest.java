@@ -6,7 +6,6 @@ import dev.vez.domain.config.Setting;
 import dev.vez.domain.config.TenantSettings;
 import dev.vez.domain.effect.Deliver;
 import dev.vez.domain.message.WorkReport;
-import dev.vez.ports.runtime.Rotation;
 import dev.vez.simulation.scheduling.SchedulingModel.Message;
 import dev.vez.simulation.scheduling.SchedulingModel.TenantState;
 import java.util.ArrayList;
@@ -14,7 +13,6 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Random;
 import java.util.TreeMap;
-import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -35,22 +33,9 @@ class SchedulingModelTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
-  @Tag("long")
-  void shouldDeliverInTheOrderOfTheModelInTheRunsOfThisRotation(boolean isReopening) {
-    List<Integer> seeds = IntStream.range(0, manyRuns(isReopening)).boxed().toList();
-
-    Rotation.part("seeds", seeds, /* parts= */ 9).forEach(seed -> new Run(seed, isReopening).go());
-  }
-
-  @ParameterizedTest
-  @ValueSource(booleans = {false, true})
-  @Tag("soak")
+  @Tag("simulation")
   void shouldDeliverInTheOrderOfTheModelInManyRuns(boolean isReopening) {
-    compare(manyRuns(isReopening), isReopening);
-  }
-
-  private static int manyRuns(boolean isReopening) {
-    return isReopening ? 20 : 120;
+    compare(isReopening ? 20 : 120, isReopening);
   }
 
   private static void compare(int runs, boolean isReopening) {

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.within;
 
 import dev.vez.domain.config.Setting;
 import dev.vez.domain.config.TenantSettings;
-import dev.vez.ports.runtime.Rotation;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
@@ -14,7 +13,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Queues that are fair by time, with workers in virtual time. */
@@ -44,6 +42,7 @@ class WorkerTimeTest {
     "10, 1, false",
     "10, 2, true",
   })
+  @Tag("ci")
   void shouldDivideWorkerTimeEqually(int workers, int held, boolean isReporting) {
     useTime();
     queue.publish("fast", 1, 60_000);
@@ -66,6 +65,7 @@ class WorkerTimeTest {
   }
 
   @Test
+  @Tag("simulation")
   void shouldDivideWorkerTimeByWeight() {
     useTime();
     queue.publish("fast", 3, 100_000);
@@ -105,6 +105,7 @@ class WorkerTimeTest {
 
   /** Worker time that nobody else wanted is not a debt. */
   @Test
+  @Tag("simulation")
   void shouldNotPunishAKeyForWorkersThatWereFree() {
     useTime();
     queue.publish("slow", 1, 100);
@@ -148,28 +149,9 @@ class WorkerTimeTest {
    * jobs, whatever the durations are.
    */
   @ParameterizedTest
-  @MethodSource("seeds")
-  @Tag("soak")
+  @ValueSource(ints = {1, 2, 3, 4, 5, 6, 7, 8})
+  @Tag("simulation")
   void shouldDivideWorkerTimeFairlyBetweenAnyKeys(int seed) {
-    assertFairBetweenRandomKeys(seed);
-  }
-
-  @ParameterizedTest
-  @MethodSource("seedsOfThisRotation")
-  @Tag("long")
-  void shouldDivideWorkerTimeFairlyBetweenTheKeysOfThisRotation(int seed) {
-    assertFairBetweenRandomKeys(seed);
-  }
-
-  static List<Integer> seeds() {
-    return List.of(1, 2, 3, 4, 5, 6, 7, 8);
-  }
-
-  static List<Integer> seedsOfThisRotation() {
-    return Rotation.part("seeds", seeds(), /* parts= */ 4);
-  }
-
-  private void assertFairBetweenRandomKeys(int seed) {
     Random random = new Random(seed);
     int keys = 2 + random.nextInt(4);
     int workers = 1 + random.nextInt(8);

@@ -40,7 +40,7 @@ class ArchitectureTest {
     rule.check(CLASSES);
   }
 
-  /** The simulation is exempt: it runs mutants, and each mutant runs a patched simulation. */
+  /** The simulation is exempt: its command line runs mutants, and each mutant runs a simulation. */
   @Test
   void shouldHaveNoCyclesBetweenPackages() {
     slices()

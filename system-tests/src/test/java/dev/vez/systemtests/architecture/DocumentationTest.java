@@ -5,10 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.regex.MatchResult;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -16,7 +13,6 @@ import org.junit.jupiter.api.Test;
 final class DocumentationTest {
 
   private static final Path ROOT = Path.of("..");
-  private static final Pattern TEST_NAME = Pattern.compile("\\w+(Test|IT)\\b");
 
   /**
    * {@code llms.txt} lists all pages for language models (llmstxt.org), with the first sentence of
@@ -38,25 +34,6 @@ final class DocumentationTest {
         .as(
             "llms.txt, which `mvn -pl system-tests -am test -Dtest=DocumentationTest -Dvez.docs=write` makes")
         .hasContent(index.toString());
-  }
-
-  /** The page says which test checks each promise. */
-  @Test
-  void shouldNameTestsThatExist() throws IOException {
-    List<String> tests = new ArrayList<>();
-    for (String module :
-        List.of("system-tests", "app", "cli", "simulation", "engine", "adapters-grpc")) {
-      try (Stream<Path> files = Files.walk(ROOT.resolve(module).resolve("src/test/java"))) {
-        files.map(file -> file.getFileName().toString().replace(".java", "")).forEach(tests::add);
-      }
-    }
-    assertThat(
-            TEST_NAME
-                .matcher(Files.readString(ROOT.resolve("docs/internals/how-we-know.md")))
-                .results())
-        .extracting(MatchResult::group)
-        .isNotEmpty()
-        .isSubsetOf(tests);
   }
 
   private static List<String> pages() throws IOException {

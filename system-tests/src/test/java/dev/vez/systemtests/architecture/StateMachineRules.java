@@ -9,7 +9,6 @@ import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.lang.ArchRule;
 import dev.vez.domain.queue.backlog.Backlog;
 import dev.vez.domain.queue.backlog.Lanes;
-import dev.vez.domain.queue.backlog.WrongLanes;
 import dev.vez.domain.queue.lifecycle.EndedMessages;
 import dev.vez.domain.queue.lifecycle.WaitingMessages;
 import dev.vez.domain.queue.state.Flow;
@@ -53,13 +52,8 @@ final class StateMachineRules {
             .bePrivate()
             .as(
                 "Flows and limits change their own fields, because they must mark themselves as dirty"),
-        // A mutant of the simulation replaces a method of Lanes by one of WrongLanes.
         onlyCalledBy(
-            WaitingMessages.class,
-            Backlog.class,
-            "put|replace|remove|removeFirst",
-            Lanes.class,
-            WrongLanes.class),
+            WaitingMessages.class, Backlog.class, "put|replace|remove|removeFirst", Lanes.class),
         onlyCalledBy(WaitingMessages.class, Lanes.class, "put|replace|remove|dropFirst"),
         onlyCalledBy(WaitingMessages.class, Flow.class, "addDelayed|removeDelayed"),
         onlyCalledBy(EndedMessages.class, ChangeSet.class, "removePayload|removeFailures"));

@@ -3,10 +3,10 @@ package dev.vez.systemtests.campaign;
 import dev.vez.protos.vez.v1.AddGroupPatternsRequest;
 import dev.vez.protos.vez.v1.VezAdminGrpc;
 import dev.vez.systemtests.harness.Attempts;
-import dev.vez.systemtests.harness.BrokerProcess;
-import dev.vez.systemtests.harness.BrokerSpec;
+import dev.vez.systemtests.harness.Broker;
+import dev.vez.systemtests.harness.Brokers;
 import dev.vez.systemtests.harness.Clients;
-import dev.vez.systemtests.harness.ClusterMember;
+import dev.vez.systemtests.harness.Cluster;
 import dev.vez.systemtests.harness.Directory;
 import dev.vez.systemtests.harness.Drain;
 import dev.vez.systemtests.harness.Elapse;
@@ -21,14 +21,12 @@ import dev.vez.systemtests.harness.ProducerSpec.Sizes;
 import dev.vez.systemtests.harness.Queues;
 import dev.vez.systemtests.harness.RaftGroups;
 import dev.vez.systemtests.harness.Recorder;
-import dev.vez.systemtests.harness.TestCluster;
 import dev.vez.systemtests.harness.Verdict;
 import dev.vez.systemtests.harness.Workload;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.SplittableRandom;
 
 /**
@@ -42,10 +40,8 @@ import java.util.SplittableRandom;
  *
  * <p>With Raft groups, there are four nodes, and each of the two queues is in a named group.
  */
-final class Campaign implements AutoCloseable {
+final class Campaign {
 
-  private static final Duration START_LIMIT = Duration.ofMinutes(2);
-  private static final Duration WHOLE_LIMIT = Duration.ofMinutes(2);
   private static final Duration DRAIN_LIMIT = Duration.ofMinutes(2);
   private static final Duration PROGRESS_LIMIT = Duration.ofMinutes(2);
   private static final Duration CALL_LIMIT = Duration.ofSeconds(5);
@@ -61,7 +57,7 @@ final class Campaign implements AutoCloseable {
   private final CampaignFigures figures = new CampaignFigures();
   private final List<Fault> left = new ArrayList<>();
   private final Pace pace;
-  private final TestCluster cluster;
+  private final Cluster cluster;
   private final RaftGroups groups;
   private final boolean hasGroups;
   private int round;
@@ -70,24 +66,29 @@ final class Campaign implements AutoCloseable {
    * @param first faults to inject before all others
    */
   Campaign(
-      Path folder, String consensus, boolean hasGroups, Pace pace, long seed, List<Fault> first) {
+      Brokers brokers,
+      String consensus,
+      boolean hasGroups,
+      Pace pace,
+      long seed,
+      List<Fault> first) {
     this.hasGroups = hasGroups;
     this.left.addAll(first);
-    this.folder = folder;
+    this.folder = brokers.folder();
     this.pace = pace;
     this.random = new SplittableRandom(seed);
-    BrokerSpec spec =
-        BrokerSpec.in(folder)
-            .withJvmFlags("-Xmx320m", "-XX:+UseSerialGC")
-            .withSettings(
-                Map.ofEntries(
-                    Map.entry("cluster.consensus", '"' + consensus + '"'),
-                    Map.entry("cluster.snapshot_log_bytes", "1048576"),
-                    Map.entry("groups.max", hasGroups ? "3" : "0"),
-                    Map.entry("memory.store_bytes", hasGroups ? "67108864" : "33554432"),
-                    Map.entry("memory.message_cache_bytes", "8388608"),
-                    Map.entry("memory.request_bytes", "16777216")));
-    this.cluster = new TestCluster(spec, hasGroups ? 4 : TestCluster.NODES);
+    this.cluster =
+        brokers
+            .cluster(hasGroups ? 4 : Cluster.VOTERS)
+            .asProcesses("-Xmx320m", "-XX:+UseSerialGC")
+            .withFaultyNetwork()
+            .with(
+                "cluster.consensus=" + consensus,
+                "cluster.snapshot_log_bytes=1048576",
+                "groups.max=" + (hasGroups ? 3 : 0),
+                "memory.store_bytes=" + (hasGroups ? 67108864 : 33554432),
+                "memory.message_cache_bytes=8388608",
+                "memory.request_bytes=16777216");
     this.groups = new RaftGroups(cluster);
   }
 
@@ -101,18 +102,12 @@ final class Campaign implements AutoCloseable {
    * writes. Call this before {@link #begin}.
    */
   void enablePowerFailures() {
-    cluster.members().forEach(ClusterMember::mountDisk);
+    cluster.nodes().forEach(Broker::mountDisk);
   }
 
   /** Starts the nodes and forms the cluster. */
   void begin() {
-    for (ClusterMember member : cluster.members()) {
-      member.start();
-    }
-    for (ClusterMember member : cluster.members()) {
-      member.awaitServing(START_LIMIT);
-    }
-    cluster.awaitWhole(WHOLE_LIMIT);
+    cluster.start();
     groups.awaitWhole();
   }
 
@@ -168,9 +163,9 @@ final class Campaign implements AutoCloseable {
       awaitAgreement();
       workload.hold(false);
     }
-    workload.drain(anyProcess().address());
+    workload.drain(anyNode().address());
     restartAll(recorder);
-    workload.drainAgain(anyProcess().address());
+    workload.drainAgain(anyNode().address());
     awaitAgreement();
   }
 
@@ -180,7 +175,7 @@ final class Campaign implements AutoCloseable {
     Recorder recorder = new Recorder(new History(), new Payloads(random.nextLong()), CALL_LIMIT);
     recorder.history().add(Event.Replicated::new);
     for (String queue : List.of(competing, ordered)) {
-      Queues.create(cluster.member(1).process(), queue, pace.visibility());
+      Queues.create(cluster.node(1), queue, pace.visibility());
       Queues.note(recorder, queue, pace.visibility());
     }
     Directory directory = Directory.ofCluster();
@@ -204,7 +199,7 @@ final class Campaign implements AutoCloseable {
       Recorder recorder, Directory directory, String competing, String ordered, int faults) {
     SplittableRandom choices = random.split();
     Nemesis nemesis = new Nemesis(cluster, pace, directory, recorder, choices.split());
-    for (ClusterMember member : cluster.members()) {
+    for (Broker member : cluster.nodes()) {
       directory.publish(member.process().endpoint());
     }
     try (Workload workload = new Workload(recorder, directory, choices.nextLong())) {
@@ -248,7 +243,7 @@ final class Campaign implements AutoCloseable {
 
   /** Waits until both queues accept messages through all nodes. */
   private void awaitProgress(Recorder recorder, String... queues) {
-    for (ClusterMember member : cluster.members()) {
+    for (Broker member : cluster.nodes()) {
       for (String queue : queues) {
         Attempts.until(
             "node " + member.node() + " to take a message for " + queue,
@@ -260,10 +255,10 @@ final class Campaign implements AutoCloseable {
 
   /** Drains the queues, restarts all nodes, and checks that the queues are still empty. */
   private void drain(Recorder recorder, List<String> queues) {
-    Endpoint endpoint = anyProcess().endpoint();
+    Endpoint endpoint = anyNode().process().endpoint();
     Drain.emptyOfCluster(recorder, endpoint, queues, DRAIN_LIMIT);
     restartAll(recorder);
-    endpoint = anyProcess().endpoint();
+    endpoint = anyNode().process().endpoint();
     for (String queue : queues) {
       Queues.sendOneOfEach(recorder, endpoint, queue, KEYS);
     }
@@ -275,21 +270,16 @@ final class Campaign implements AutoCloseable {
   private void restartAll(Recorder recorder) {
     awaitAgreement();
     recorder.fault("kill -9 of all nodes after the drain");
-    cluster.members().forEach(ClusterMember::kill);
+    cluster.nodes().forEach(Broker::kill);
     begin();
   }
 
   private void awaitAgreement() {
-    cluster.awaitAgreement(WHOLE_LIMIT);
+    cluster.awaitAgreement();
     groups.awaitAgreement();
   }
 
-  private BrokerProcess anyProcess() {
-    return cluster.member(random.nextInt(cluster.members().size()) + 1).process();
-  }
-
-  @Override
-  public void close() {
-    cluster.close();
+  private Broker anyNode() {
+    return cluster.node(random.nextInt(cluster.nodes().size()) + 1);
   }
 }

@@ -14,8 +14,9 @@ import dev.vez.protos.vez.v1.TransferLeadershipRequest;
 import dev.vez.protos.vez.v1.VezAdminGrpc;
 import dev.vez.systemtests.harness.Answer;
 import dev.vez.systemtests.harness.Attempts;
+import dev.vez.systemtests.harness.Broker;
 import dev.vez.systemtests.harness.BrokerProcess;
-import dev.vez.systemtests.harness.ClusterMember;
+import dev.vez.systemtests.harness.Cluster;
 import dev.vez.systemtests.harness.Directory;
 import dev.vez.systemtests.harness.Elapse;
 import dev.vez.systemtests.harness.Event;
@@ -24,7 +25,6 @@ import dev.vez.systemtests.harness.FaultyNetwork.Cut;
 import dev.vez.systemtests.harness.RaftGroups;
 import dev.vez.systemtests.harness.Recorder;
 import dev.vez.systemtests.harness.TestClient;
-import dev.vez.systemtests.harness.TestCluster;
 import io.grpc.MethodDescriptor;
 import java.nio.file.Files;
 import java.time.Duration;
@@ -38,15 +38,13 @@ import java.util.stream.Stream;
 /** Injects faults of machines and networks into a cluster, and repairs them. Not thread-safe. */
 final class Nemesis {
 
-  private static final Duration START_LIMIT = Duration.ofMinutes(2);
-  private static final Duration STOP_LIMIT = Duration.ofMinutes(2);
   private static final Duration WHOLE_LIMIT = Duration.ofMinutes(2);
   private static final long PAUSE_MILLIS_MIN = 100;
   private static final long CUT_MILLIS_MIN = 500;
   private static final Set<String> TRANSFER_REFUSALS =
       Set.of("NOT_LEADER", "NODE_BEHIND", "OUTCOME_UNKNOWN");
 
-  private final TestCluster cluster;
+  private final Cluster cluster;
   private final RaftGroups groups;
   private final Pace pace;
   private final Directory directory;
@@ -54,11 +52,7 @@ final class Nemesis {
   private final SplittableRandom random;
 
   Nemesis(
-      TestCluster cluster,
-      Pace pace,
-      Directory directory,
-      Recorder recorder,
-      SplittableRandom random) {
+      Cluster cluster, Pace pace, Directory directory, Recorder recorder, SplittableRandom random) {
     this.cluster = cluster;
     this.groups = new RaftGroups(cluster);
     this.pace = pace;
@@ -89,28 +83,25 @@ final class Nemesis {
       case KILL_ALL_DURING_MOVE -> killAllDuringMove();
       case KILL_ALL_DURING_CREATION -> killAllDuringCreation();
     }
-    cluster.awaitWhole(WHOLE_LIMIT);
+    cluster.awaitWhole();
     groups.awaitWhole();
     recorder.fault("the cluster is whole");
   }
 
   /** Starts a node and announces its address to the clients. */
-  void start(ClusterMember member) {
-    started(member, member.start());
-  }
-
-  private void started(ClusterMember member, BrokerProcess process) {
+  void start(Broker member) {
+    BrokerProcess process = member.launch().process();
     recorder.fault("node " + member.node() + " starts as process " + process.number());
     directory.publish(process.endpoint());
   }
 
   /** Waits until a node accepts calls. */
-  void awaitServing(ClusterMember member) {
-    member.awaitServing(START_LIMIT);
+  void awaitServing(Broker member) {
+    member.awaitServing();
     recorder.history().add(at -> new Event.ServerServing(at, member.process().number()));
   }
 
-  private void kill(ClusterMember member) {
+  private void kill(Broker member) {
     recorder.fault("kill -9 of node " + member.node());
     BrokerProcess process = member.process();
     directory.withdraw(process.endpoint());
@@ -118,15 +109,15 @@ final class Nemesis {
     recorder.history().add(at -> new Event.ServerEnded(at, process.number(), "killed"));
   }
 
-  private void stop(ClusterMember member) {
+  private void stop(Broker member) {
     recorder.fault("SIGTERM to node " + member.node());
     BrokerProcess process = member.process();
     directory.withdraw(process.endpoint());
-    member.stop(STOP_LIMIT);
+    member.stop();
     recorder.history().add(at -> new Event.ServerEnded(at, process.number(), "stopped"));
   }
 
-  private void killAndRestart(ClusterMember member) {
+  private void killAndRestart(Broker member) {
     kill(member);
     elapse(0, pace.down().toMillis());
     start(member);
@@ -134,20 +125,20 @@ final class Nemesis {
   }
 
   private void killAll() {
-    for (ClusterMember member : shuffled()) {
+    for (Broker member : shuffled()) {
       kill(member);
     }
-    for (ClusterMember member : cluster.members()) {
+    for (Broker member : cluster.nodes()) {
       if (member.canLosePower()) {
         recorder.fault("node " + member.node() + " loses its unsynced writes");
         member.losePower();
       }
     }
     elapse(0, 500);
-    for (ClusterMember member : shuffled()) {
+    for (Broker member : shuffled()) {
       start(member);
     }
-    cluster.members().forEach(this::awaitServing);
+    cluster.nodes().forEach(this::awaitServing);
   }
 
   /**
@@ -158,7 +149,7 @@ final class Nemesis {
       List<Long> nodes = new ArrayList<>(group.getNodesList());
       long spare =
           shuffled().stream()
-              .mapToLong(ClusterMember::node)
+              .mapToLong(Broker::node)
               .filter(node -> !nodes.contains(node))
               .findFirst()
               .orElseThrow();
@@ -191,23 +182,23 @@ final class Nemesis {
         "all nodes to delete " + store,
         WHOLE_LIMIT,
         () ->
-            cluster.members().stream()
+            cluster.nodes().stream()
                 .noneMatch(each -> Files.exists(each.dataFolder().resolve(store))));
   }
 
   private <Q> void killAllDuring(MethodDescriptor<Q, ?> method, Q request) {
-    try (TestClient client = TestClient.of(any().process().address())) {
+    try (TestClient client = TestClient.of(any().address())) {
       client.connect().toCompletableFuture().join();
       recorder.fault(method.getBareMethodName() + " begins");
       var _ = client.call(method, request);
       elapse(0, 400);
       killAll();
     }
-    cluster.awaitWhole(WHOLE_LIMIT);
+    cluster.awaitWhole();
   }
 
   /** A random duration; short ones are as likely as long ones. */
-  private void pause(ClusterMember member) {
+  private void pause(Broker member) {
     double most = pace.paused().toMillis() / (double) PAUSE_MILLIS_MIN;
     long millis = Math.round(PAUSE_MILLIS_MIN * Math.pow(most, random.nextDouble()));
     recorder.fault("SIGSTOP of node " + member.node() + " for " + millis + " ms");
@@ -215,10 +206,10 @@ final class Nemesis {
     recorder.fault("SIGCONT to node " + member.node());
   }
 
-  private void isolate(ClusterMember member) {
+  private void isolate(Broker member) {
     Cut how = how();
     recorder.fault("node " + member.node() + " is cut off, " + how);
-    for (ClusterMember other : cluster.others(member.node())) {
+    for (Broker other : cluster.others(member.node())) {
       network().cutBothWays(member.node(), other.node(), how);
     }
     waitAndHeal();
@@ -226,10 +217,10 @@ final class Nemesis {
 
   /** Blocks the traffic to or from a node. */
   private void oneWay() {
-    ClusterMember member = random.nextBoolean() ? leader() : any();
+    Broker member = random.nextBoolean() ? leader() : any();
     boolean deaf = random.nextBoolean();
     recorder.fault("node " + member.node() + (deaf ? " hears nothing" : " is not heard"));
-    for (ClusterMember other : cluster.others(member.node())) {
+    for (Broker other : cluster.others(member.node())) {
       if (deaf) {
         network().cut(other.node(), member.node(), Cut.SILENT);
       } else {
@@ -241,8 +232,8 @@ final class Nemesis {
 
   /** Disconnects two nodes, which both still reach the third. */
   private void bridge() {
-    ClusterMember between = any();
-    List<ClusterMember> others = cluster.others(between.node());
+    Broker between = any();
+    List<Broker> others = cluster.others(between.node());
     Cut how = how();
     recorder.fault("node " + between.node() + " is the bridge, " + how);
     network().cutBothWays(others.get(0).node(), others.get(1).node(), how);
@@ -250,10 +241,10 @@ final class Nemesis {
   }
 
   private void slow() {
-    ClusterMember member = random.nextBoolean() ? leader() : any();
+    Broker member = random.nextBoolean() ? leader() : any();
     Duration delay = Duration.ofMillis(random.nextInt(20, 400));
     recorder.fault("node " + member.node() + " is slow by " + delay.toMillis() + " ms");
-    for (ClusterMember other : cluster.others(member.node())) {
+    for (Broker other : cluster.others(member.node())) {
       network().delay(member.node(), other.node(), delay);
       network().delay(other.node(), member.node(), delay);
     }
@@ -262,11 +253,11 @@ final class Nemesis {
 
   /** Disconnects and reconnects a node repeatedly. */
   private void flap() {
-    ClusterMember member = leader();
+    Broker member = leader();
     recorder.fault("node " + member.node() + " flaps");
     for (int times = random.nextInt(3, 10); times > 0; times--) {
       Cut how = how();
-      for (ClusterMember other : cluster.others(member.node())) {
+      for (Broker other : cluster.others(member.node())) {
         network().cutBothWays(member.node(), other.node(), how);
       }
       elapse(50, 1_500);
@@ -278,7 +269,7 @@ final class Nemesis {
 
   /** Simulates a lost disk: removes the node, and lets it join with an empty folder. */
   private void wipe() {
-    ClusterMember member = any();
+    Broker member = any();
     kill(member);
     elapse(0, 1_000);
     recorder.fault("the disk of node " + member.node() + " is lost");
@@ -289,7 +280,7 @@ final class Nemesis {
 
   /** Removes a running node and lets it join again. */
   private void removeAndJoin() {
-    ClusterMember member = any();
+    Broker member = any();
     remove(member);
     elapse(0, 1_000);
     stop(member);
@@ -297,17 +288,17 @@ final class Nemesis {
     joinAnew(member);
   }
 
-  private void remove(ClusterMember member) {
+  private void remove(Broker member) {
     recorder.fault("node " + member.node() + " is removed");
     String removed = "node " + member.node() + " to be removed";
     int node = member.node();
-    List<ClusterMember> others = cluster.others(node);
+    List<Broker> others = cluster.others(node);
     Attempts.until(
         removed,
         WHOLE_LIMIT,
         () -> {
-          ClusterMember asked = others.get(random.nextInt(others.size()));
-          try (TestClient client = TestClient.of(asked.process().address())) {
+          Broker asked = others.get(random.nextInt(others.size()));
+          try (TestClient client = TestClient.of(asked.address())) {
             client
                 .call(
                     ClusterAdminGrpc.getRemoveNodeMethod(),
@@ -325,7 +316,7 @@ final class Nemesis {
         () -> others.stream().allMatch(other -> isRemoved(other, node)));
   }
 
-  private boolean isRemoved(ClusterMember asked, int node) {
+  private boolean isRemoved(Broker asked, int node) {
     return cluster
         .statusAt(asked)
         .filter(
@@ -337,17 +328,16 @@ final class Nemesis {
         .isPresent();
   }
 
-  private void joinAnew(ClusterMember member) {
-    BrokerProcess process = member.startAnew(cluster.addressesOfOthers(member.node()));
-    started(member, process);
+  private void joinAnew(Broker member) {
+    cluster.joinThroughOthers(member);
+    start(member);
     awaitServing(member);
   }
 
   /** Stops a node until the others have truncated their logs beyond its last entry. */
   private void lag() {
     List<Long> voters = busyGroup().findFirst().orElseThrow().getVotersList();
-    ClusterMember member =
-        cluster.member(Math.toIntExact(voters.get(random.nextInt(voters.size()))));
+    Broker member = cluster.node(Math.toIntExact(voters.get(random.nextInt(voters.size()))));
     long missed = pace.missedEntries();
     do {
       kill(member);
@@ -371,7 +361,7 @@ final class Nemesis {
   private Stream<ClusterGroup> busyGroup() {
     List<GroupInfo> named = groups.list();
     return named.isEmpty()
-        ? cluster.members().stream()
+        ? cluster.nodes().stream()
             .flatMap(member -> cluster.statusAt(member).stream())
             .map(GetStatusResponse::getGroup)
         : Stream.of(named.getFirst().getRaft());
@@ -383,7 +373,7 @@ final class Nemesis {
   }
 
   /** Highest index that a node has applied. */
-  private long applied(ClusterMember member) {
+  private long applied(Broker member) {
     return busyGroup()
         .flatMap(group -> group.getReplicasList().stream())
         .filter(replica -> replica.getNodeId() == member.node())
@@ -393,12 +383,12 @@ final class Nemesis {
   }
 
   private void rollingRestart() {
-    for (ClusterMember member : shuffled()) {
+    for (Broker member : shuffled()) {
       stop(member);
       elapse(0, 1_000);
       start(member);
       awaitServing(member);
-      cluster.awaitWhole(WHOLE_LIMIT);
+      cluster.awaitWhole();
       groups.awaitWhole();
     }
   }
@@ -420,7 +410,7 @@ final class Nemesis {
       return false;
     }
     List<Long> others =
-        cluster.statusAt(cluster.member(leader)).stream()
+        cluster.statusAt(cluster.node(leader)).stream()
             .flatMap(status -> status.getGroup().getVotersList().stream())
             .filter(voter -> voter != leader)
             .toList();
@@ -429,7 +419,7 @@ final class Nemesis {
     }
     long node = others.get(random.nextInt(others.size()));
     recorder.fault("the leadership goes to node " + node);
-    try (TestClient client = TestClient.of(any().process().address())) {
+    try (TestClient client = TestClient.of(any().address())) {
       client
           .call(
               ClusterAdminGrpc.getTransferLeadershipMethod(),
@@ -461,30 +451,30 @@ final class Nemesis {
     return random.nextBoolean() ? Cut.SILENT : Cut.BROKEN;
   }
 
-  private ClusterMember any() {
-    return cluster.member(random.nextInt(cluster.members().size()) + 1);
+  private Broker any() {
+    return cluster.node(random.nextInt(cluster.nodes().size()) + 1);
   }
 
   /** Returns the leader of a random group, or any node if no leader is known. */
-  private ClusterMember leader() {
+  private Broker leader() {
     List<GroupInfo> named = groups.list();
     int chosen = random.nextInt(named.size() + 1);
     int node =
         chosen == named.size()
             ? cluster.leader()
             : Math.toIntExact(named.get(chosen).getRaft().getLeaderNodeId());
-    return node == 0 ? any() : cluster.member(node);
+    return node == 0 ? any() : cluster.node(node);
   }
 
-  private ClusterMember follower() {
+  private Broker follower() {
     int node = cluster.leader();
-    List<ClusterMember> others = cluster.others(node);
+    List<Broker> others = cluster.others(node);
     return others.get(random.nextInt(others.size()));
   }
 
-  private List<ClusterMember> shuffled() {
-    List<ClusterMember> left = new ArrayList<>(cluster.members());
-    List<ClusterMember> shuffled = new ArrayList<>();
+  private List<Broker> shuffled() {
+    List<Broker> left = new ArrayList<>(cluster.nodes());
+    List<Broker> shuffled = new ArrayList<>();
     while (!left.isEmpty()) {
       shuffled.add(left.remove(random.nextInt(left.size())));
     }

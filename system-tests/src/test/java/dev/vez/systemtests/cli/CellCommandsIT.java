@@ -2,43 +2,37 @@ package dev.vez.systemtests.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.vez.app.server.TestConfig;
-import dev.vez.app.server.VezServer;
 import dev.vez.cli.Invocation;
+import dev.vez.systemtests.harness.Broker;
+import dev.vez.systemtests.harness.Brokers;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The command line with two cells, which have different API keys. */
-@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag("extended")
 final class CellCommandsIT {
 
   private static final String KEY_OF_A = "the-key-of-cell-a-with-more-than-32-characters";
   private static final String KEY_OF_B = "the-key-of-cell-b-with-more-than-32-characters";
   private static final String KEYS = "a=%s;b=%s;c=none".formatted(KEY_OF_A, KEY_OF_B);
 
-  private VezServer a;
-  private VezServer b;
-  private String address;
+  @RegisterExtension static final Brokers brokers = new Brokers();
+
+  private static String address;
 
   @BeforeAll
-  void start(@TempDir Path folder) {
-    a = VezServer.start(TestConfig.with(folder.resolve("a"), "auth.bootstrap_apikey=" + KEY_OF_A));
-    b = VezServer.start(TestConfig.with(folder.resolve("b"), "auth.bootstrap_apikey=" + KEY_OF_B));
+  static void start() {
+    Broker a = brokers.start("auth.bootstrap_apikey=" + KEY_OF_A);
+    Broker b = brokers.start("auth.bootstrap_apikey=" + KEY_OF_B);
     address =
         "a=127.0.0.1:%d;b=127.0.0.1:%d;pin:ann=a;pin:bob=b;pin:rows=a;pin:mail=b"
             .formatted(a.port(), b.port());
-  }
-
-  @AfterAll
-  void stop() {
-    a.close();
-    b.close();
   }
 
   @Test
@@ -137,7 +131,7 @@ final class CellCommandsIT {
     assertThat(run(address, "export --cell x").err()).contains("[a, b]", "\"x\"");
   }
 
-  private String vez(String line) {
+  private static String vez(String line) {
     Invocation result = run(address, line);
     assertThat(result.code()).as(result.err()).isZero();
     return result.out();

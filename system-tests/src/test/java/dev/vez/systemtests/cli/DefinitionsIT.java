@@ -2,26 +2,23 @@ package dev.vez.systemtests.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.vez.app.server.TestConfig;
-import dev.vez.app.server.VezServer;
 import dev.vez.cli.Invocation;
 import dev.vez.ports.api.ConfigAdmin;
+import dev.vez.systemtests.harness.Broker;
+import dev.vez.systemtests.harness.Brokers;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** {@code vez export} and {@code vez import}, with real brokers. */
-@Tag("long")
 final class DefinitionsIT {
-
-  private static final String ROOT = "vez_a-bootstrap-key-of-more-than-32-characters";
 
   private static final String SCRIPT =
       """
@@ -31,87 +28,78 @@ final class DefinitionsIT {
       end
       """;
 
+  @RegisterExtension final Brokers brokers = new Brokers();
+
   @TempDir private Path folder;
 
   @Test
+  @Tag("ci")
   void shouldSetUpASecondBrokerFromTheFileOfTheFirst() throws IOException {
     Path script = Files.writeString(folder.resolve("key.lua"), SCRIPT);
     String billing = "auth create --name billing --perm produce:orders.* --perm consume:invoices";
-    try (VezServer first = start("first");
-        VezServer second = start("second")) {
-      done(first, "queue", "create", "orders", "--on-enqueue", "@" + script);
-      done(first, "queue", "create", "orders.eu:1", "--visibility-timeout", "5s");
-      done(first, "queue", "set", "orders.dlq", "--visibility-timeout", "60s");
-      for (String comment : List.of("'''", "\r", "'")) {
-        String source = SCRIPT.replace("on_enqueue", "on_failure") + "-- \\ " + comment;
-        done(first, "queue", "create", "q" + comment.hashCode(), "--on-failure", source);
-      }
-      String declared = "--tenant-concurrency 9 --shared-limits llm:tokens,a:* --keep-order";
-      done(first, ("queue create orders " + declared).split(" "));
-      done(
-          first, "queue", "set", "orders", "--dead-letter-queue", "q39", "--tags", "a.b=c=d,rate=");
-      done(first, "config", "set", "concurrency.orders/*", "8");
-      done(first, "config", "set", "concurrency.future/*", "2");
-      done(first, "queue", "set", "orders", "--on-failure", "");
-      done(first, "tenant", "set", "orders", "acme/eu.1", "--weight", "5", "--rate", "500/m");
-      done(first, "tenant", "pause", "orders.eu:1.dlq", "acme");
-      done(first, "limit", "set", "llm:tokens", "--rate", "1/d", "--burst", "20000000");
-      done(
-          first,
-          "auth",
-          "create",
-          "--name",
-          "acme",
-          "--tenant",
-          "acme",
-          "--perm",
-          "produce:orders");
-      done(first, "config", "set", "queue.orders.max_attempts", "3");
-      done(first, "config", "set", "greeting", "a \"b\" = \\");
-      done(first, billing.split(" "));
-      done(first, "auth", "create", "--name", "boss", "--superadmin");
-
-      String exported = done(first, "export");
-      String file = Files.writeString(folder.resolve("vez.toml"), exported).toString();
-      assertThat(exported)
-          .contains("\non_enqueue = '''\n" + SCRIPT + "'''\n")
-          .contains(
-              "\n[queues.orders.override]\nmax_attempts = 3\n", "per_tenant.concurrency = 9\n")
-          .contains("dead_letter_queue = \"q39\"\n", "tags.\"a.b\" = \"c=d\"\ntags.rate = \"\"\n")
-          .doesNotContain("vez_", "boss", "q39.dlq", "concurrency.orders", "fair_by");
-      assertThat(done(first, "export", "--output", "json"))
-          .startsWith("{\n  \"format_version\" : 1,\n  \"limits\" : {\n")
-          .endsWith("}\n");
-      assertThat(done(first, "import", file)).startsWith("The broker already matches");
-
-      String empty = done(second, "export");
-      Invocation dryRun = vez(second, "import", file, "--dry-run");
-      assertThat(dryRun.code()).isZero();
-      assertThat(dryRun.out())
-          .contains("queues.orders.override.per_tenant.concurrency\n  + 8\n")
-          .contains("queues.orders.on_enqueue\n  + function on_enqueue(msg)\n");
-      assertThat(dryRun.err())
-          .isEqualTo(
-              "Note: there is no such API key yet; create it: vez auth create --name \"acme\""
-                  + " --tenant \"acme\" --perm \"produce:orders\"\n"
-                  + "Note: there is no such API key yet; create it: vez auth create --name \"billing\""
-                  + " --perm \"produce:orders.*\" --perm \"consume:invoices\"\n");
-      assertThat(done(second, "import", file, "--dry-run", "--output", "json").lines())
-          .contains(
-              "{\"setting\":\"config.concurrency.future/*\",\"before\":\"\",\"after\":\"2\"}");
-      assertThat(vez(second, "import", file).err()).contains("add --yes");
-      assertThat(done(second, "export")).isEqualTo(empty);
-
-      done(second, "auth", "create", "--name", "billing");
-      done(second, "auth", "create", "--name", "acme", "--tenant", "acme");
-      done(second, "import", file, "--yes");
-      assertThat(done(second, "export")).isEqualTo(exported);
-      assertThat(done(second, "import", file)).startsWith("The broker already matches");
+    Broker first = start();
+    Broker second = start();
+    done(first, "queue", "create", "orders", "--on-enqueue", "@" + script);
+    first.vez("queue create orders.eu:1 --visibility-timeout 5s");
+    first.vez("queue set orders.dlq --visibility-timeout 60s");
+    for (String comment : List.of("'''", "\r", "'")) {
+      String source = SCRIPT.replace("on_enqueue", "on_failure") + "-- \\ " + comment;
+      done(first, "queue", "create", "q" + comment.hashCode(), "--on-failure", source);
     }
+    String declared = "--tenant-concurrency 9 --shared-limits llm:tokens,a:* --keep-order";
+    first.vez("queue create orders " + declared);
+    first.vez("queue set orders --dead-letter-queue q39 --tags a.b=c=d,rate=");
+    first.vez("config set concurrency.orders/* 8");
+    first.vez("config set concurrency.future/* 2");
+    done(first, "queue", "set", "orders", "--on-failure", "");
+    first.vez("tenant set orders acme/eu.1 --weight 5 --rate 500/m");
+    first.vez("tenant pause orders.eu:1.dlq acme");
+    first.vez("limit set llm:tokens --rate 1/d --burst 20000000");
+    first.vez("auth create --name acme --tenant acme --perm produce:orders");
+    first.vez("config set queue.orders.max_attempts 3");
+    done(first, "config", "set", "greeting", "a \"b\" = \\");
+    first.vez(billing);
+    first.vez("auth create --name boss --superadmin");
+
+    String exported = first.vez("export");
+    String file = Files.writeString(folder.resolve("vez.toml"), exported).toString();
+    assertThat(exported)
+        .contains("\non_enqueue = '''\n" + SCRIPT + "'''\n")
+        .contains("\n[queues.orders.override]\nmax_attempts = 3\n", "per_tenant.concurrency = 9\n")
+        .contains("dead_letter_queue = \"q39\"\n", "tags.\"a.b\" = \"c=d\"\ntags.rate = \"\"\n")
+        .doesNotContain(
+            "vez_", Broker.ROOT_KEY, "boss", "q39.dlq", "concurrency.orders", "fair_by");
+    assertThat(first.vez("export --output json"))
+        .startsWith("{\n  \"format_version\" : 1,\n  \"limits\" : {\n")
+        .endsWith("}\n");
+    assertThat(done(first, "import", file)).startsWith("The broker already matches");
+
+    String empty = second.vez("export");
+    Invocation dryRun = second.invoke("import", file, "--dry-run");
+    assertThat(dryRun.code()).isZero();
+    assertThat(dryRun.out())
+        .contains("queues.orders.override.per_tenant.concurrency\n  + 8\n")
+        .contains("queues.orders.on_enqueue\n  + function on_enqueue(msg)\n");
+    assertThat(dryRun.err())
+        .isEqualTo(
+            "Note: there is no such API key yet; create it: vez auth create --name \"acme\""
+                + " --tenant \"acme\" --perm \"produce:orders\"\n"
+                + "Note: there is no such API key yet; create it: vez auth create --name \"billing\""
+                + " --perm \"produce:orders.*\" --perm \"consume:invoices\"\n");
+    assertThat(done(second, "import", file, "--dry-run", "--output", "json").lines())
+        .contains("{\"setting\":\"config.concurrency.future/*\",\"before\":\"\",\"after\":\"2\"}");
+    assertThat(second.invoke("import", file).err()).contains("add --yes");
+    assertThat(second.vez("export")).isEqualTo(empty);
+
+    second.vez("auth create --name billing");
+    second.vez("auth create --name acme --tenant acme");
+    done(second, "import", file, "--yes");
+    assertThat(second.vez("export")).isEqualTo(exported);
+    assertThat(done(second, "import", file)).startsWith("The broker already matches");
   }
 
   @Test
-  @Tag("rotation-6")
+  @Tag("extended")
   void shouldExportMoreEntriesThanOneListHolds() throws IOException {
     StringBuilder toml = new StringBuilder("format_version = 1\nconfig.zone = 'eu'\n[queues.q]\n");
     // Each tenant has five entries under Fila's names, which all precede "zone".
@@ -120,65 +108,66 @@ final class DefinitionsIT {
           .append(" = { concurrency = 1, rate = 1, backlog = 1, weight = 2, paused = true }\n");
     }
     Path file = Files.writeString(folder.resolve("vez.toml"), toml);
-    try (VezServer server = start("data")) {
-      done(server, "import", file.toString(), "--yes");
+    Broker broker = start();
+    done(broker, "import", file, "--yes");
 
-      assertThat(done(server, "export"))
-          .contains("[queues.q.tenants.t2000]")
-          .endsWith("[config]\nzone = \"eu\"\n");
-    }
+    assertThat(broker.vez("export"))
+        .contains("[queues.q.tenants.t2000]")
+        .endsWith("[config]\nzone = \"eu\"\n");
   }
 
   @Test
+  @Tag("ci")
   void shouldImportTheExportOfBurstsWhoseRatesAreElsewhereOrGone() throws IOException {
-    try (VezServer first = start("first");
-        VezServer second = start("second")) {
-      for (String command :
-          List.of(
-              "queue create q --tenant-rate 1/s",
-              "queue set q --tenant-rate 2/s",
-              "queue create q --tenant-burst 3",
-              "tenant set q a* --burst 4",
-              "limit set llm --rate 1/s --burst 5 --concurrency 6",
-              "limit reset llm --rate")) {
-        done(first, command.split(" "));
-      }
-
-      Invocation export = vez(first, "export");
-      String file = Files.writeString(folder.resolve("vez.toml"), export.out()).toString();
-      done(second, "import", file, "--dry-run");
-      done(second, "import", file, "--yes");
-
-      assertThat(export.err())
-          .isEqualTo("Note: the burst of limits.llm is not exported, because it has no rate\n");
-      assertThat(done(second, "export"))
-          .isEqualTo(export.out())
-          .contains("per_tenant.burst = 3", "burst = 4", "concurrency = 6");
+    Broker first = start();
+    Broker second = start();
+    for (String command :
+        List.of(
+            "queue create q --tenant-rate 1/s",
+            "queue set q --tenant-rate 2/s",
+            "queue create q --tenant-burst 3",
+            "tenant set q a* --burst 4",
+            "limit set llm --rate 1/s --burst 5 --concurrency 6",
+            "limit reset llm --rate")) {
+      first.vez(command);
     }
+
+    Invocation export = first.invoke("export");
+    String file = Files.writeString(folder.resolve("vez.toml"), export.out()).toString();
+    done(second, "import", file, "--dry-run");
+    done(second, "import", file, "--yes");
+
+    assertThat(export.err())
+        .isEqualTo("Note: the burst of limits.llm is not exported, because it has no rate\n");
+    assertThat(second.vez("export"))
+        .isEqualTo(export.out())
+        .contains("per_tenant.burst = 3", "burst = 4", "concurrency = 6");
   }
 
   @Test
+  @Tag("ci")
   void shouldShowAndApplyOnlyWhatDiffers() throws IOException {
     Path file = folder.resolve("vez.toml");
-    try (VezServer server = start("data")) {
-      done(server, "queue", "create", "orders", "--on-enqueue", SCRIPT, "--max-attempts", "3");
-      done(server, "limit", "set", "llm", "--concurrency", "12");
-      done(server, "config", "set", "plan", "gold");
-      Files.writeString(
-          file,
-          done(server, "export")
-              .replace("or ''", "or 'none'")
-              .replace("max_attempts = 3\n", "")
-              .replace("12", "34")
-              .replace("gold", ""));
-      done(server, "queue", "create", "other");
-      done(server, "queue", "pause", "orders");
+    Broker broker = start();
+    done(broker, "queue", "create", "orders", "--on-enqueue", SCRIPT, "--max-attempts", "3");
+    broker.vez("limit set llm --concurrency 12");
+    broker.vez("config set plan gold");
+    Files.writeString(
+        file,
+        broker
+            .vez("export")
+            .replace("or ''", "or 'none'")
+            .replace("max_attempts = 3\n", "")
+            .replace("12", "34")
+            .replace("gold", ""));
+    broker.vez("queue create other");
+    broker.vez("queue pause orders");
 
-      Invocation imported = vez(server, "import", file.toString(), "--yes");
+    Invocation imported = broker.invoke("import", file, "--yes");
 
-      assertThat(imported.out())
-          .isEqualTo(
-              """
+    assertThat(imported.out())
+        .isEqualTo(
+            """
               config.plan
                 - gold
               limits.llm.override.concurrency
@@ -191,48 +180,48 @@ final class DefinitionsIT {
                 + \tlocal key = msg.headers["tenant"] or 'none' -- \\n \""" é
               Applied the definitions of %s
               """
-                  .formatted(file));
-      assertThat(imported.err())
-          .isEqualTo(
-              "Note: the file does not contain queues.orders.override.paused, queues.other;"
-                  + " the broker keeps them\n");
-      assertThat(done(server, "export"))
-          .contains("or 'none'", "concurrency = 34", "paused = true", "[queues.other]")
-          .doesNotContain("plan", "max_attempts");
-    }
+                .formatted(file));
+    assertThat(imported.err())
+        .isEqualTo(
+            "Note: the file does not contain queues.orders.override.paused, queues.other;"
+                + " the broker keeps them\n");
+    assertThat(broker.vez("export"))
+        .contains("or 'none'", "concurrency = 34", "paused = true", "[queues.other]")
+        .doesNotContain("plan", "max_attempts");
   }
 
   @Test
+  @Tag("ci")
   void shouldImportTheDocumentedFileAndKeepDeclarationsThatAFileOmits() throws IOException {
     String page = Files.readString(Path.of("..", "docs", "operations", "definitions.md"));
     int start = page.indexOf("format_version = 1");
     Path file = folder.resolve("vez.toml");
-    try (VezServer server = start("data")) {
-      Files.writeString(file, page.substring(start, page.indexOf("```", start)));
-      done(server, "import", file.toString(), "--dry-run");
-      done(server, "import", file.toString(), "--yes");
-      Files.writeString(file, "format_version = 1\nqueues.orders.override.paused = true\n");
-      done(server, "import", file.toString(), "--yes");
+    Broker broker = start();
+    Files.writeString(file, page.substring(start, page.indexOf("```", start)));
+    done(broker, "import", file, "--dry-run");
+    done(broker, "import", file, "--yes");
+    Files.writeString(file, "format_version = 1\nqueues.orders.override.paused = true\n");
+    done(broker, "import", file, "--yes");
 
-      assertThat(done(server, "export"))
-          .contains("max_attempts = 5", "weight = 5", "rate = 1500", "paused = true");
-    }
+    assertThat(broker.vez("export"))
+        .contains("max_attempts = 5", "weight = 5", "rate = 1500", "paused = true");
   }
 
   @Test
+  @Tag("ci")
   void shouldNameTheSettingThatTheBrokerRejects() throws IOException {
     Path file =
         Files.writeString(
             folder.resolve("vez.toml"),
             "format_version = 1\nconfig = { 'concurrency.a/*' = 'x' }\n");
-    try (VezServer server = start("data")) {
-      assertThat(vez(server, "import", file.toString(), "--yes").err())
-          .startsWith("Error: config.concurrency.a/*: ")
-          .contains("whole number from 0 to 1000000");
-    }
+    Broker broker = start();
+    assertThat(broker.invoke("import", file, "--yes").err())
+        .startsWith("Error: config.concurrency.a/*: ")
+        .contains("whole number from 0 to 1000000");
   }
 
   @Test
+  @Tag("ci")
   void shouldRejectInADryRunWhatTheBrokerWouldReject() throws IOException {
     Path file =
         Files.writeString(
@@ -251,40 +240,32 @@ final class DefinitionsIT {
             billing.permissions = ["produce:orders*"]
             unbound = { tenant = "acme", permissions = [] }
             """);
-    try (VezServer server = start("data")) {
-      done(server, "queue", "create", "old");
-      done(server, "auth", "create", "--name", "billing");
-      done(server, "auth", "create", "--name", "unbound");
-      String before = done(server, "export");
+    Broker broker = start();
+    broker.vez("queue create old");
+    broker.vez("auth create --name billing");
+    broker.vez("auth create --name unbound");
+    String before = broker.vez("export");
 
-      Invocation run = vez(server, "import", file.toString(), "--dry-run");
+    Invocation run = broker.invoke("import", file, "--dry-run");
 
-      assertThat(run.code()).isEqualTo(1);
-      assertThat(run.err().lines().map(line -> line.split(": ", 2)[0]))
-          .containsExactly(
-              "Error",
-              "config.concurrency.a/*",
-              "queues.\"bad name\"",
-              "queues.burst",
-              "queues.old",
-              "queues.syntax",
-              "api_keys.billing",
-              "api_keys.unbound");
-      assertThat(
-              vez(
-                      server,
-                      "queue",
-                      "set",
-                      "old",
-                      "--dry-run",
-                      "--on-enqueue",
-                      SCRIPT,
-                      "--on-failure",
-                      "(")
-                  .err())
-          .contains("on_failure");
-      assertThat(done(server, "export")).isEqualTo(before);
-    }
+    assertThat(run.code()).isEqualTo(1);
+    assertThat(run.err().lines().map(line -> line.split(": ", 2)[0]))
+        .containsExactly(
+            "Error",
+            "config.concurrency.a/*",
+            "queues.\"bad name\"",
+            "queues.burst",
+            "queues.old",
+            "queues.syntax",
+            "api_keys.billing",
+            "api_keys.unbound");
+    assertThat(
+            broker
+                .invoke(
+                    "queue", "set", "old", "--dry-run", "--on-enqueue", SCRIPT, "--on-failure", "(")
+                .err())
+        .contains("on_failure");
+    assertThat(broker.vez("export")).isEqualTo(before);
   }
 
   @ParameterizedTest
@@ -315,18 +296,14 @@ final class DefinitionsIT {
         .contains(problem);
   }
 
-  private VezServer start(String data) {
-    return VezServer.start(TestConfig.with(folder.resolve(data), "auth.bootstrap_apikey=" + ROOT));
+  private Broker start() {
+    return brokers.create().withApiKey().start();
   }
 
-  private static String done(VezServer server, String... args) {
-    Invocation run = vez(server, args);
+  /** Like {@link Broker#vez}, for arguments that may contain spaces. */
+  private static String done(Broker broker, Object... arguments) {
+    Invocation run = broker.invoke(arguments);
     assertThat(run.code()).as(run.err()).isZero();
     return run.out();
-  }
-
-  private static Invocation vez(VezServer server, String... args) {
-    return Invocation.in(
-        Map.of("VEZ_ADDR", "http://127.0.0.1:" + server.port(), "VEZ_API_KEY", ROOT), args);
   }
 }

@@ -2,9 +2,9 @@ package dev.vez.systemtests.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.vez.app.server.TestConfig;
-import dev.vez.app.server.VezServer;
 import dev.vez.cli.Invocation;
+import dev.vez.systemtests.harness.Broker;
+import dev.vez.systemtests.harness.Brokers;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -18,10 +18,9 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.assertj.core.api.SoftAssertions;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
@@ -33,7 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
  * <p>Every block with a {@code vez} command runs, unless {@code NOT_RUN} gives a reason why not.
  * The tutorial needs Python, so {@code clients/python/tests/test_documentation.py} runs it.
  */
-@Timeout(120)
+@Timeout(300)
 final class DocumentedSessionsIT {
 
   private static final Path ROOT = Path.of("..");
@@ -122,25 +121,16 @@ final class DocumentedSessionsIT {
   private static final Pattern ID = Pattern.compile("[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}");
   private static final Pattern TIME = Pattern.compile("(?<=_at_ms\":)\\d+");
 
+  @RegisterExtension final Brokers brokers = new Brokers();
+
   @TempDir private Path folder;
-
-  private VezServer server;
-
-  @BeforeEach
-  void start() {
-    server = VezServer.start(TestConfig.with(folder.resolve("data")));
-  }
-
-  @AfterEach
-  void stop() {
-    server.close();
-  }
 
   @Test
   void shouldRunTheReadmeAndThenTheGuides() throws IOException {
-    run("README.md");
-    run(FIRST_QUEUE);
-    vez("queue", "create", "jobs");
+    Broker broker = brokers.start();
+    run(broker, "README.md");
+    run(broker, FIRST_QUEUE);
+    broker.invoke("queue", "create", "jobs");
     try (Stream<Path> files = Files.walk(ROOT.resolve("docs"))) {
       List<Path> pages =
           files
@@ -151,7 +141,7 @@ final class DocumentedSessionsIT {
               .toList();
       for (Path page : pages) {
         if (!page.endsWith("tutorial.md") && !page.endsWith("groups.md")) {
-          run(ROOT.relativize(page).toString());
+          run(broker, ROOT.relativize(page).toString());
         }
       }
     }
@@ -159,15 +149,12 @@ final class DocumentedSessionsIT {
 
   @Test
   void shouldRunTheGuideToGroupsOnABrokerThatAllowsThem() throws IOException {
-    server.close();
-    server = VezServer.start(TestConfig.with(folder.resolve("data"), "groups.max=8"));
-
-    run("docs/operations/groups.md");
+    run(brokers.start("groups.max=8"), "docs/operations/groups.md");
   }
 
-  private void run(String page) throws IOException {
+  private void run(Broker broker, String page) throws IOException {
     Map<String, String> unseen = new HashMap<>(NOT_RUN.getOrDefault(page, Map.of()));
-    Session session = new Session(page);
+    Session session = new Session(broker, page);
     String text = Files.readString(ROOT.resolve(page));
     for (MatchResult block : BLOCK.matcher(text).results().toList()) {
       String content =
@@ -184,19 +171,17 @@ final class DocumentedSessionsIT {
     assertThat(unseen).as("blocks that %s no longer contains", page).isEmpty();
   }
 
-  private Invocation vez(String... args) {
-    return Invocation.in(Map.of("VEZ_ADDR", "http://127.0.0.1:" + server.port()), args);
-  }
-
   /** The commands of a page. */
   private final class Session {
 
     private final SoftAssertions differences = new SoftAssertions();
     private final List<String> documentedIds = new ArrayList<>();
     private final List<String> ids = new ArrayList<>();
+    private final Broker broker;
     private final String page;
 
-    Session(String page) {
+    Session(Broker broker, String page) {
+      this.broker = broker;
       this.page = page;
     }
 
@@ -240,8 +225,7 @@ final class DocumentedSessionsIT {
           line.contains("queue purge") || line.contains("tenant erase")
               ? Stream.of("--yes")
               : Stream.empty();
-      Invocation run =
-          vez(Stream.concat(words.stream().skip(1), confirmation).toArray(String[]::new));
+      Invocation run = broker.invoke(Stream.concat(words.stream().skip(1), confirmation).toArray());
       if (!isShown) {
         differences.assertThat(run.err()).as("%s: %s", page, line).isEmpty();
       }

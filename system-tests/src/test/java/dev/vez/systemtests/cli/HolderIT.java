@@ -4,47 +4,36 @@ import static dev.vez.systemtests.server.Answers.join;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
-import dev.vez.app.server.TestConfig;
-import dev.vez.app.server.VezServer;
 import dev.vez.cli.Invocation;
-import dev.vez.client.BrokerAddress;
-import dev.vez.client.ClientOptions;
 import dev.vez.client.ConsumeOptions;
 import dev.vez.client.Consumer;
 import dev.vez.systemtests.harness.ApiKeys;
+import dev.vez.systemtests.harness.Broker;
+import dev.vez.systemtests.harness.Brokers;
 import dev.vez.systemtests.harness.NewQueue;
 import dev.vez.systemtests.harness.TestClient;
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** A tenant waits for a stuck job. Somebody who may only view its queue finds the worker. */
 @Timeout(120)
 final class HolderIT {
 
-  private static final String ROOT = "a-bootstrap-key-of-more-than-32-characters";
-
   private static final String SCRIPT =
       "function on_enqueue(msg) return { fairness_key = msg.headers.tenant } end";
 
-  @TempDir private Path folder;
+  @RegisterExtension final Brokers brokers = new Brokers();
 
   @Test
-  void shouldFindTheWorkerOfAStuckJob() throws IOException, InterruptedException {
-    Path bootstrapKey = Files.writeString(folder.resolve("bootstrap-key"), ROOT);
-    try (VezServer server =
-            VezServer.start(
-                TestConfig.with(
-                    folder.resolve("data"), "auth.bootstrap_apikey_file=" + bootstrapKey));
-        TestClient root = connect(server, ROOT);
-        TestClient worker =
-            connect(server, ApiKeys.create(root, "worker-7", "consume:jobs").getKey())) {
+  void shouldFindTheWorkerOfAStuckJob() throws InterruptedException {
+    Broker broker = brokers.create().withApiKey().start();
+    TestClient root = broker.client();
+    String key = ApiKeys.create(root, "worker-7", "consume:jobs").getKey();
+    try (TestClient worker = TestClient.of(broker.address(), broker.options().withApiKey(key))) {
       join(root.createQueue(new NewQueue("jobs", SCRIPT, "", Duration.ofMinutes(1))));
       join(root.createQueue(NewQueue.named("other")));
       join(root.setConfig("concurrency.jobs/acme", "1"));
@@ -64,16 +53,16 @@ final class HolderIT {
         Map<String, String> viewer =
             Map.of(
                 "VEZ_ADDR",
-                "http://127.0.0.1:" + server.port(),
+                broker.url(),
                 "VEZ_API_KEY",
                 ApiKeys.create(root, "viewer", "view:jobs").getKey());
 
         assertThat(Invocation.in(viewer, "top", "jobs", "--once").out())
             .startsWith("jobs: 1 pending, 1 running (the oldest for ")
             .contains(", 0 dead letters")
-            .containsPattern("acme +100% +1 +1 +\\ds +\\? +its concurrency limit");
+            .containsPattern("acme +100% +1 +1 +\\d+s +\\? +its concurrency limit");
         String holder =
-            "\\S+:\\d+ \\(127\\.0\\.0\\.1:\\d+, worker-7, vez-java/\\S+, concurrency \\d+\\) for \\ds";
+            "\\S+:\\d+ \\(127\\.0\\.0\\.1:\\d+, worker-7, vez-java/\\S+, concurrency \\d+\\) for \\d+s";
         assertThat(Invocation.in(viewer, "explain", "jobs", "acme").out())
             .containsPattern("1 of 1 running.*\\n  \\S{36}: " + holder);
         assertThat(Invocation.in(viewer, "queue", "peek", "jobs").out())
@@ -94,10 +83,5 @@ final class HolderIT {
         end.countDown();
       }
     }
-  }
-
-  private static TestClient connect(VezServer server, String apiKey) {
-    return TestClient.of(
-        new BrokerAddress("127.0.0.1", server.port()), ClientOptions.DEFAULT.withApiKey(apiKey));
   }
 }

@@ -2,38 +2,42 @@ package dev.vez.systemtests.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.vez.app.server.TestConfig;
-import dev.vez.app.server.VezServer;
 import dev.vez.cli.Invocation;
-import dev.vez.client.BrokerAddress;
 import dev.vez.client.RetryAfter;
 import dev.vez.client.VezClient;
 import dev.vez.ports.runtime.Conditions;
+import dev.vez.systemtests.harness.Broker;
+import dev.vez.systemtests.harness.Brokers;
+import dev.vez.systemtests.harness.Queues;
 import java.io.StringWriter;
-import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Job types, unique keys and handles as a shell script uses them, with a real broker. */
 final class JobCommandsIT {
-  @TempDir private Path folder;
-  private VezServer server;
+  @RegisterExtension static final Brokers brokers = new Brokers();
+
+  private static Broker broker;
+
+  @BeforeAll
+  static void start() {
+    broker = brokers.start();
+  }
 
   @BeforeEach
-  void start() {
-    server = VezServer.start(TestConfig.in(folder));
+  void createQueue() {
     output("queue create jobs");
   }
 
   @AfterEach
-  void stop() {
-    server.close();
+  void deleteQueues() {
+    Queues.deleteAll(broker);
   }
 
   @Test
@@ -108,7 +112,9 @@ final class JobCommandsIT {
     StringWriter printed = new StringWriter();
     CompletableFuture<Integer> exitCode =
         CompletableFuture.supplyAsync(
-            () -> Invocation.in(environment(), printed, (add + "second").split(" ")).code(),
+            () ->
+                Invocation.in(broker.clientVariables(), printed, (add + "second").split(" "))
+                    .code(),
             Thread::startVirtualThread);
     Conditions.await(() -> printed.toString().contains("waiting for workers"));
 
@@ -138,9 +144,9 @@ final class JobCommandsIT {
     assertThat(output("queue peek hooks.dlq")).contains(first);
   }
 
-  private void failForAnHour(String queue) {
+  private static void failForAnHour(String queue) {
     AtomicBoolean hasStarted = new AtomicBoolean();
-    try (VezClient client = VezClient.of(new BrokerAddress("127.0.0.1", server.port()))) {
+    try (VezClient client = VezClient.of(broker.address())) {
       client.consume(
           queue,
           1,
@@ -182,23 +188,17 @@ final class JobCommandsIT {
     assertThat(output("schedule list jobs")).contains("nightly").doesNotContain("paused");
   }
 
-  private String output(String line) {
-    Invocation run = vez(line);
-    assertThat(run.code()).as(run.err()).isZero();
-    return run.out().strip();
+  private static String output(String line) {
+    return broker.vez(line).strip();
   }
 
-  private String error(String line) {
+  private static String error(String line) {
     Invocation run = vez(line);
     assertThat(run.code()).as(run.out()).isOne();
     return run.err();
   }
 
-  private Invocation vez(String line) {
-    return Invocation.in(environment(), line.split(" "));
-  }
-
-  private Map<String, String> environment() {
-    return Map.of("VEZ_ADDR", "http://127.0.0.1:" + server.port());
+  private static Invocation vez(String line) {
+    return broker.invoke((Object[]) line.split(" ", -1));
   }
 }

@@ -6,7 +6,7 @@ import static dev.vez.systemtests.harness.Release.CURRENT;
 import org.junit.jupiter.api.Tag;
 
 /** The current clients work with the broker of the baseline. */
-@Tag("soak")
+@Tag("baseline")
 final class BaselineBrokerIT extends MixedReleaseScenarios {
 
   BaselineBrokerIT() {

@@ -6,7 +6,7 @@ import static dev.vez.systemtests.harness.Release.CURRENT;
 import org.junit.jupiter.api.Tag;
 
 /** The clients of the baseline work with the current broker. */
-@Tag("long")
+@Tag("baseline")
 final class BaselineClientsIT extends MixedReleaseScenarios {
 
   BaselineClientsIT() {

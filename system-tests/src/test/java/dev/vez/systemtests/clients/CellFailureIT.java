@@ -8,51 +8,36 @@ import dev.vez.client.ClientOptions;
 import dev.vez.client.Settings;
 import dev.vez.client.VezClient;
 import dev.vez.ports.runtime.Conditions;
-import dev.vez.systemtests.harness.BrokerProcess;
-import dev.vez.systemtests.harness.BrokerSpec;
-import dev.vez.systemtests.harness.TestClient;
-import java.nio.file.Path;
+import dev.vez.systemtests.harness.Broker;
+import dev.vez.systemtests.harness.Brokers;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Kills one of two cells under the clients of all languages that are installed. */
-@Tag("long")
-@Tag("rotation-7")
+@Tag("clients")
 @Timeout(300)
 final class CellFailureIT {
-
-  private static final Duration START = Duration.ofMinutes(1);
 
   /** The hash gives these tenants to the cells a and b. */
   private static final String OF_A = "hooli";
 
   private static final String OF_B = "acme";
 
-  private final Map<Language, ClientDriver> drivers = new EnumMap<>(Language.class);
-  private final List<BrokerProcess> brokers = new ArrayList<>();
+  @RegisterExtension final Brokers brokers = new Brokers();
 
-  @AfterEach
-  void stop() {
-    drivers.values().forEach(ClientDriver::close);
-    brokers.forEach(BrokerProcess::close);
-  }
+  private final Map<Language, ClientDriver> drivers = new EnumMap<>(Language.class);
 
   @Test
-  void shouldServeTheOtherCellAndLoseNothing(@TempDir Path folder) throws Exception {
-    BrokerSpec specOfB = BrokerSpec.in(folder.resolve("b")).withJvmFlags("-Xmx256m");
-    brokers.add(BrokerProcess.startServing(folder.resolve("a")));
-    brokers.add(BrokerProcess.startServing(specOfB, START));
-    BrokerProcess a = brokers.get(0);
-    BrokerProcess b = brokers.get(1);
+  void shouldServeTheOtherCellAndLoseNothing() throws Exception {
+    Broker a = brokers.start();
+    Broker b = brokers.create().asProcess().start();
     String address = "b=%s;a=%s".formatted(b.address(), a.address());
     try (VezClient client = VezClient.of(Cells.parse(address), ClientOptions.DEFAULT)) {
       for (Language language : Language.values()) {
@@ -61,7 +46,8 @@ final class CellFailureIT {
           client.declareQueue("early-" + language, shortLease);
           client.declareQueue("late-" + language, shortLease);
           drivers.put(
-              language, new ClientDriver(language.prepare(folder), Map.of("VEZ_ADDR", address)));
+              language,
+              brokers.closeLater(new ClientDriver(language, Map.of("VEZ_ADDR", address))));
         }
       }
     }
@@ -91,22 +77,17 @@ final class CellFailureIT {
           assertThat(driver.cancel("early-" + language, OF_A, "nothing")).isEqualTo("NOT_FOUND");
         });
 
-    BrokerProcess restarted = BrokerProcess.start(specOfB, b.address().port());
-    brokers.add(restarted);
-    restarted.awaitServing(START);
-
+    b.start();
     drivers.forEach(
         (language, driver) -> {
           ofB.forEach(payload -> driver.await("finished", payload));
           driver.await("finished", "last");
-          Conditions.await(() -> depth(restarted, "early-" + language) == 0);
+          Conditions.await(() -> depth(b, "early-" + language) == 0);
           assertThat(driver.events("ended")).isEmpty();
         });
   }
 
-  private static long depth(BrokerProcess broker, String queue) {
-    try (TestClient client = TestClient.of(broker.address())) {
-      return join(client.queueStats(queue)).getDepth();
-    }
+  private static long depth(Broker broker, String queue) {
+    return join(broker.client().queueStats(queue)).getDepth();
   }
 }

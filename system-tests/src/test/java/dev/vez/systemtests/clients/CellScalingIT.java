@@ -7,7 +7,8 @@ import dev.vez.client.ClientOptions;
 import dev.vez.client.Message;
 import dev.vez.client.Settings;
 import dev.vez.client.VezClient;
-import dev.vez.systemtests.harness.BrokerProcess;
+import dev.vez.systemtests.harness.Broker;
+import dev.vez.systemtests.harness.Brokers;
 import dev.vez.systemtests.harness.Elapse;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -24,14 +25,14 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
 /**
  * Measures one, two and four cells, whose bottleneck is a costly script. CPU quotas stand in for a
  * machine for each cell. They need root and cgroup v1; otherwise, the test compares the brokers'
  * CPU time per message.
  */
-@Tag("soak")
+@Tag("timing")
 @Timeout(600)
 final class CellScalingIT {
 
@@ -54,30 +55,32 @@ final class CellScalingIT {
 
   private record Result(double perSecond, double cpuMillisPerMessage) {}
 
-  private final List<BrokerProcess> brokers = new ArrayList<>();
+  @RegisterExtension final Brokers brokers = new Brokers();
+
+  private final List<Broker> started = new ArrayList<>();
   private final List<Path> groups = new ArrayList<>();
 
   @AfterEach
   void stop() throws IOException {
-    brokers.forEach(BrokerProcess::close);
+    started.forEach(Broker::close);
     for (Path group : groups) {
       Files.delete(group);
     }
   }
 
   @Test
-  void shouldAcceptMoreWithEachCell(@TempDir Path folder) throws IOException {
+  void shouldAcceptMoreWithEachCell() throws IOException {
     for (int i = 0; i < 4; i++) {
-      brokers.add(BrokerProcess.startServing(folder.resolve("cell-" + i)));
+      started.add(brokers.create().asProcess().start());
     }
     var _ = measure(4); // Java compiles the code.
     boolean hasQuotas = Files.isWritable(CGROUPS.resolve("cpu.cfs_quota_us"));
     if (hasQuotas) {
-      for (BrokerProcess broker : brokers) {
-        Path group = Files.createDirectory(CGROUPS.resolve("vez-cell-" + broker.pid()));
+      for (Broker broker : started) {
+        Path group = Files.createDirectory(CGROUPS.resolve("vez-cell-" + broker.process().pid()));
         groups.add(group);
         Files.writeString(group.resolve("cpu.cfs_quota_us"), QUOTA);
-        Files.writeString(group.resolve("cgroup.procs"), Long.toString(broker.pid()));
+        Files.writeString(group.resolve("cgroup.procs"), Long.toString(broker.process().pid()));
       }
     }
 
@@ -97,7 +100,7 @@ final class CellScalingIT {
   private Result measure(int cells) {
     String address =
         IntStream.range(0, cells)
-            .mapToObj(i -> "cell-" + i + "=" + brokers.get(i).address())
+            .mapToObj(i -> "cell-" + i + "=" + started.get(i).address())
             .collect(Collectors.joining(";"));
     try (VezClient client = VezClient.of(Cells.parse(address), ClientOptions.DEFAULT)) {
       client.declareQueue("costly", Settings.of().onEnqueue(SCRIPT));
@@ -130,9 +133,9 @@ final class CellScalingIT {
   }
 
   private long cpuMillis(int cells) {
-    return brokers.stream()
+    return started.stream()
         .limit(cells)
-        .map(broker -> ProcessHandle.of(broker.pid()).orElseThrow().info())
+        .map(broker -> ProcessHandle.of(broker.process().pid()).orElseThrow().info())
         .mapToLong(info -> info.totalCpuDuration().orElseThrow().toMillis())
         .sum();
   }

@@ -7,12 +7,17 @@ import com.google.protobuf.Value;
 import dev.vez.cli.support.Json;
 import dev.vez.client.Cells;
 import dev.vez.ports.runtime.Conditions;
+import dev.vez.systemtests.harness.Attempts;
+import dev.vez.systemtests.harness.Release;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
@@ -21,6 +26,9 @@ import java.util.stream.Stream;
 
 /** A program that uses a client, as {@code clients/conformance/README.md} describes. */
 final class ClientDriver implements AutoCloseable {
+
+  /** How long a client may take for anything on a busy machine. */
+  static final Duration LIMIT = Duration.ofMinutes(1);
 
   private static final List<String> ANSWERS =
       List.of(
@@ -36,28 +44,40 @@ final class ClientDriver implements AutoCloseable {
           "rejected");
 
   private final Process process;
+  private final Thread reader;
   private final int cells;
   private final List<Struct> events = new CopyOnWriteArrayList<>();
   private final BlockingQueue<Struct> answers = new LinkedBlockingQueue<>();
+
+  /** Each field of each event with its text, so that polling for an event is cheap. */
+  private final Set<List<String>> seen = ConcurrentHashMap.newKeySet();
 
   /** What the client has logged, such as the errors of handlers. */
   private final List<String> log = new CopyOnWriteArrayList<>();
 
   /**
-   * Starts the program.
+   * Starts the program. Skips the test if the language is not available.
    *
    * @param environment names the broker
    */
-  ClientDriver(List<String> command, Map<String, String> environment) throws IOException {
-    ProcessBuilder builder = new ProcessBuilder(command);
-    builder.environment().put("PYTHONPATH", Language.CLIENTS.resolve("python").toString());
+  ClientDriver(Language language, Map<String, String> environment)
+      throws IOException, InterruptedException {
+    this(language, Release.CURRENT, environment);
+  }
+
+  /** Starts the program with the client of another release. */
+  ClientDriver(Language language, Release release, Map<String, String> environment)
+      throws IOException, InterruptedException {
+    language.assumeAvailable();
+    ProcessBuilder builder = new ProcessBuilder(language.command(release));
+    builder.environment().put("PYTHONPATH", release.sources().resolve("clients/python").toString());
     builder.environment().put("PYTHONDONTWRITEBYTECODE", "1");
     builder.environment().putAll(environment);
     String address = environment.getOrDefault("VEZ_ADDR", "");
     cells = address.contains("=") ? Cells.parse(address).consumed().size() : 1;
     process = builder.start();
     // A virtual thread that reads a pipe keeps its carrier, and could starve the jobs of a test.
-    Thread.ofPlatform().daemon().start(this::read);
+    reader = Thread.ofPlatform().daemon().start(this::read);
     Thread.ofPlatform().daemon().start(this::readLog);
   }
 
@@ -77,6 +97,9 @@ final class ClientDriver implements AutoCloseable {
       for (String line = output.readLine(); line != null; line = output.readLine()) {
         Struct event = JavaDriver.parse(line);
         events.add(event);
+        event
+            .getFieldsMap()
+            .forEach((kind, text) -> seen.add(List.of(kind, text.getStringValue())));
         if (ANSWERS.stream().anyMatch(event::containsFields)) {
           answers.add(event);
         }
@@ -119,9 +142,9 @@ final class ClientDriver implements AutoCloseable {
   synchronized Struct ask(Map<String, ?> command) {
     command(command);
     try {
-      Struct answer = answers.poll(1, TimeUnit.MINUTES);
+      Struct answer = answers.poll(LIMIT.toSeconds(), TimeUnit.SECONDS);
       if (answer == null) {
-        throw new AssertionError("Waited a minute for an answer, but got " + events);
+        throw new AssertionError("Waited " + LIMIT + " for an answer, but got " + events);
       }
       return answer;
     } catch (InterruptedException e) {
@@ -181,11 +204,16 @@ final class ClientDriver implements AutoCloseable {
     Conditions.await(
         kind + " " + text,
         () -> {
-          if (!process.isAlive() && !events(kind).contains(text)) {
+          if (!reader.isAlive() && !seen.contains(List.of(kind, text))) {
             throw new AssertionError("Ended before %s %s: %s".formatted(kind, text, events));
           }
-          return events(kind).contains(text);
+          return seen.contains(List.of(kind, text));
         });
+  }
+
+  /** Waits until the events so far have arrived. They precede the answer to a later command. */
+  void awaitEvents(String queue) {
+    var _ = cancel(queue, "", "nothing");
   }
 
   /** Waits until a handler reports the stop signal, and checks its reason. */
@@ -207,8 +235,9 @@ final class ClientDriver implements AutoCloseable {
 
   /** Waits for a line of the log that contains all of these texts. */
   void awaitLog(String... texts) {
-    Conditions.await(
+    Attempts.until(
         "a log line with " + List.of(texts),
+        LIMIT,
         () -> log.stream().anyMatch(line -> Stream.of(texts).allMatch(line::contains)));
   }
 
@@ -229,9 +258,9 @@ final class ClientDriver implements AutoCloseable {
     process.toHandle().destroy(); // Process.destroy() would close the output.
   }
 
-  /** Waits for the end of the program, and returns its exit code. */
+  /** Waits for the end of the program and its last event, and returns its exit code. */
   int awaitExit() throws InterruptedException {
-    if (!process.waitFor(1, TimeUnit.MINUTES)) {
+    if (!process.waitFor(LIMIT) || !reader.join(LIMIT)) {
       throw new AssertionError("The program does not end, after " + events);
     }
     return process.exitValue();

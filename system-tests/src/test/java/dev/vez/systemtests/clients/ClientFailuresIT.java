@@ -15,12 +15,12 @@ import dev.vez.ports.runtime.Conditions;
 import dev.vez.protos.fila.v1.GetStatsResponse;
 import dev.vez.protos.vez.v1.PublishRequest;
 import dev.vez.protos.vez.v1.SettleStatus;
-import dev.vez.systemtests.harness.BrokerProcess;
-import dev.vez.systemtests.harness.BrokerSpec;
+import dev.vez.systemtests.harness.Attempts;
+import dev.vez.systemtests.harness.Broker;
+import dev.vez.systemtests.harness.Brokers;
 import dev.vez.systemtests.harness.Elapse;
 import dev.vez.systemtests.harness.LinkProxy;
 import dev.vez.systemtests.harness.NewQueue;
-import dev.vez.systemtests.harness.SharedBroker;
 import dev.vez.systemtests.harness.TestClient;
 import java.io.IOException;
 import java.io.RandomAccessFile;
@@ -29,16 +29,16 @@ import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -48,10 +48,9 @@ import org.junit.jupiter.params.provider.EnumSource;
  * What the client of each language must do if its user makes a mistake, a handler misbehaves, or a
  * connection breaks. Languages that are not installed are skipped.
  */
-@Tag("long")
 @Timeout(300)
 @Execution(ExecutionMode.CONCURRENT)
-final class ClientFailuresIT extends SharedBroker {
+final class ClientFailuresIT {
 
   private static final Duration SHORT_LEASE = Duration.ofSeconds(1);
   private static final Duration LONG_LEASE = Duration.ofMinutes(5);
@@ -59,16 +58,24 @@ final class ClientFailuresIT extends SharedBroker {
   /** Longer than the broker keeps an expired lease for a worker whose connection broke. */
   private static final Duration FROZEN = Duration.ofSeconds(12);
 
-  @TempDir private static Path folder;
+  @RegisterExtension static final Brokers brokers = new Brokers();
 
-  private final Map<Language, List<String>> commands = new EnumMap<>(Language.class);
+  private static Broker broker;
+  private static TestClient client;
+
+  @BeforeAll
+  static void startBroker() {
+    broker = brokers.shared();
+    client = broker.client();
+  }
 
   // Publishing
 
+  @Tag("ci")
   @ParameterizedTest
   @EnumSource
   void shouldLetTheCallerReuseItsBufferAndHeaders(Language language) throws Exception {
-    String queue = createQueue(language, "reused", LONG_LEASE);
+    String queue = createQueue(LONG_LEASE);
     List<String> lines = IntStream.range(0, 1_000).mapToObj(i -> "line " + i).toList();
     try (ClientDriver driver = start(language, Map.of())) {
       assertThat(driver.publish("reuse", queue, Map.of(), lines)).isEmpty();
@@ -79,10 +86,11 @@ final class ClientFailuresIT extends SharedBroker {
     assertThat(messages).map(each -> "line " + each.headers().get("index")).isEqualTo(lines);
   }
 
+  @Tag("clients")
   @ParameterizedTest
   @EnumSource
   void shouldDeliverAMessageAtOnceIfItsDelayIsNegative(Language language) throws Exception {
-    String queue = createQueue(language, "overdue", LONG_LEASE);
+    String queue = createQueue(LONG_LEASE);
     try (ClientDriver driver = start(language, Map.of())) {
       var _ = publish(driver, queue, Map.of("delay_ms", "-3600000"));
     }
@@ -90,10 +98,11 @@ final class ClientFailuresIT extends SharedBroker {
     assertThat(client.take(queue, 1)).hasSize(1);
   }
 
+  @Tag("clients")
   @ParameterizedTest
   @EnumSource
   void shouldTellThatAMessageIsADuplicate(Language language) throws Exception {
-    String queue = createQueue(language, "duplicate", LONG_LEASE);
+    String queue = createQueue(LONG_LEASE);
     try (ClientDriver driver = start(language, Map.of())) {
       Struct first = driver.answer("single", queue, Map.of("key", "k"), List.of("a"));
       Struct second = driver.answer("single", queue, Map.of("key", "k"), List.of("a"));
@@ -104,6 +113,7 @@ final class ClientFailuresIT extends SharedBroker {
     }
   }
 
+  @Tag("ci")
   @ParameterizedTest
   @EnumSource
   void shouldOpenAnotherStreamIfAQueueHasChangedItsGroup(Language language) throws Exception {
@@ -117,6 +127,7 @@ final class ClientFailuresIT extends SharedBroker {
   }
 
   /** Otherwise, the broker would take the message for another one of the first attempt. */
+  @Tag("ci")
   @ParameterizedTest
   @EnumSource
   void shouldNameThePositionOfAMessageThatIsSentAgainAlone(Language language) throws Exception {
@@ -132,24 +143,20 @@ final class ClientFailuresIT extends SharedBroker {
     }
   }
 
+  @Tag("clients")
   @ParameterizedTest
   @EnumSource
   void shouldSayWhyPublishingIsStalledAndContinueOnceTheDiskHasSpace(Language language)
       throws Exception {
     language.assumeAvailable();
     long diskBytes = 4L << 30;
-    BrokerSpec spec =
-        BrokerSpec.in(folder.resolve("full-" + language))
-            .withSettings(Map.of("storage.max_bytes", Long.toString(diskBytes)));
-    try (BrokerProcess full = BrokerProcess.startServing(spec, Duration.ofMinutes(2));
-        TestClient admin = TestClient.of(full.address());
+    try (Broker full = brokers.start("storage.max_bytes=" + diskBytes);
         ClientDriver driver =
-            start(
-                language,
-                Map.of("VEZ_ADDR", full.address().toString(), "DRIVER_TIMEOUT_MS", "120000"))) {
+            start(language, Map.of("VEZ_ADDR", full.url(), "DRIVER_TIMEOUT_MS", "120000"))) {
+      TestClient admin = full.client();
       admin.vez().declareQueue("probe");
       admin.vez().declareQueue("limited");
-      Path filler = spec.dataFolder().resolve("filler");
+      Path filler = full.dataFolder().resolve("filler");
       try (RandomAccessFile sparse = new RandomAccessFile(filler.toFile(), "rw")) {
         sparse.setLength(diskBytes);
       }
@@ -161,7 +168,8 @@ final class ClientFailuresIT extends SharedBroker {
                       .handle((id, _) -> id == null)));
       CompletableFuture<String> answer =
           CompletableFuture.supplyAsync(
-              () -> driver.publish("single", "limited", Map.of(), List.of("late")));
+              () -> driver.publish("single", "limited", Map.of(), List.of("late")),
+              Thread::startVirtualThread);
 
       driver.awaitLog("publishing is stalled", "limited", "storage.disk_reserve_bytes");
       Files.delete(filler);
@@ -173,11 +181,12 @@ final class ClientFailuresIT extends SharedBroker {
 
   // Connections
 
+  @Tag("clients")
   @ParameterizedTest
   @EnumSource
   void shouldIgnoreProxiesAndCertificatesOfTheEnvironmentForALocalHttpAddress(Language language)
       throws Exception {
-    String queue = createQueue(language, "direct", LONG_LEASE);
+    String queue = createQueue(LONG_LEASE);
     int nobody = LoopbackPorts.free();
     Map<String, String> environment = new HashMap<>();
     for (String name : List.of("http_proxy", "https_proxy", "HTTPS_PROXY", "grpc_proxy")) {
@@ -186,31 +195,33 @@ final class ClientFailuresIT extends SharedBroker {
     environment.put("no_proxy", "");
     environment.put("NO_PROXY", "");
     environment.put("JAVA_TOOL_OPTIONS", "-Dhttps.proxyHost=127.0.0.1 -Dhttps.proxyPort=" + nobody);
-    environment.put("VEZ_TLS_CA_CERT", folder.resolve("of-another-broker.pem").toString());
-    environment.put("VEZ_ADDR", "http://localhost:" + broker.address().port());
+    environment.put("VEZ_TLS_CA_CERT", brokers.folder().resolve("missing.pem").toString());
+    environment.put("VEZ_ADDR", "http://localhost:" + broker.port());
     try (ClientDriver driver = start(language, environment)) {
       var _ = publish(driver, queue, Map.of());
     }
   }
 
   /** This address is not a loopback address, but leads to this machine. */
+  @Tag("clients")
   @ParameterizedTest
   @EnumSource
   void shouldWarnIfItSendsAnApiKeyInClearText(Language language) throws Exception {
-    String address = "http://0.0.0.0:" + broker.address().port();
+    String address = "http://0.0.0.0:" + broker.port();
     try (ClientDriver driver = start(language, Map.of("VEZ_ADDR", address, "VEZ_API_KEY", "key"))) {
-      var _ = publish(driver, createQueue(language, "clear", LONG_LEASE), Map.of());
+      var _ = publish(driver, createQueue(LONG_LEASE), Map.of());
 
       driver.awaitLog("clear text");
     }
   }
 
+  @Tag("clients")
   @ParameterizedTest
   @EnumSource
   void shouldPublishOverANewConnectionIfTheIdleOneWasReset(Language language) throws Exception {
-    String queue = createQueue(language, "reset", LONG_LEASE);
+    String queue = createQueue(LONG_LEASE);
     int port = LoopbackPorts.free();
-    try (LinkProxy proxy = LinkProxy.open(port, broker.address().port());
+    try (LinkProxy proxy = LinkProxy.open(port, broker.port());
         ClientDriver driver =
             start(language, Map.of("VEZ_ADDR", address(port), "DRIVER_IDEMPOTENT", "false"))) {
       var _ = publish(driver, queue, Map.of());
@@ -223,6 +234,7 @@ final class ClientFailuresIT extends SharedBroker {
   }
 
   /** Connecting alone may take 20 seconds in gRPC. */
+  @Tag("timing")
   @ParameterizedTest
   @EnumSource
   void shouldKeepItsTimeoutIfTheBrokerDoesNotAnswer(Language language) throws Exception {
@@ -244,10 +256,11 @@ final class ClientFailuresIT extends SharedBroker {
 
   // Workers
 
+  @Tag("ci")
   @ParameterizedTest
   @EnumSource
   void shouldFailOnlyTheJobWhateverItsHandlerThrows(Language language) throws Exception {
-    String queue = createQueue(language, "throwing", LONG_LEASE);
+    String queue = createQueue(LONG_LEASE);
     join(client.setConfig("queue." + queue + ".max_attempts", "1"));
     List<String> failures = List.of("invalid_text", "huge_text", "no_text", "fatal");
     try (ClientDriver driver = start(language, Map.of())) {
@@ -256,7 +269,8 @@ final class ClientFailuresIT extends SharedBroker {
 
       driver.consume(queue, 1);
 
-      Conditions.await(() -> stats(queue).getDepth() == 0);
+      awaitEmpty(queue);
+      driver.awaitEvents(queue);
       assertThat(driver.events("finished")).hasSize(1);
     }
     assertThat(client.take(queue + ".dlq", failures.size()))
@@ -265,16 +279,17 @@ final class ClientFailuresIT extends SharedBroker {
         .containsExactlyInAnyOrderElementsOf(failures);
   }
 
+  @Tag("ci")
   @ParameterizedTest
   @EnumSource
   void shouldWaitForAQueueThatDoesNotExist(Language language) throws Exception {
-    String queue = "late-" + language;
+    String queue = Brokers.newQueue();
     try (ClientDriver driver = start(language, Map.of())) {
       driver.consume(queue, 1);
       driver.awaitLog(queue, "does not exist");
 
       for (String payload : List.of("created", "created again")) {
-        var _ = createQueue(language, "late", LONG_LEASE);
+        var _ = join(client.createQueue(NewQueue.named(queue).withVisibilityTimeout(LONG_LEASE)));
         assertThat(driver.publish("single", queue, Map.of(), List.of(payload))).isEmpty();
         driver.await("finished", payload);
         join(client.deleteQueue(queue));
@@ -283,10 +298,11 @@ final class ClientFailuresIT extends SharedBroker {
     }
   }
 
+  @Tag("clients")
   @ParameterizedTest
   @EnumSource
   void shouldNackAJobThatIgnoresItsTimeLimitAndKeepItsSlot(Language language) throws Exception {
-    String queue = "hanging-" + language;
+    String queue = Brokers.newQueue();
     client.vez().declareQueue(queue, Settings.of().timeout(Duration.ofSeconds(1)).maxAttempts(1));
     try (ClientDriver driver = start(language, Map.of())) {
       String id = publish(driver, queue, Map.of("blocks_ms", "10000"));
@@ -301,10 +317,11 @@ final class ClientFailuresIT extends SharedBroker {
     }
   }
 
+  @Tag("clients")
   @ParameterizedTest
   @EnumSource
   void shouldLogAndReleaseAJobThatIgnoresTheShutdown(Language language) throws Exception {
-    String queue = createQueue(language, "ignoring", LONG_LEASE);
+    String queue = createQueue(LONG_LEASE);
     try (ClientDriver driver = start(language, Map.of("DRIVER_SHUTDOWN_MS", "200"))) {
       String id = publish(driver, queue, Map.of("blocks_ms", "600000"));
       driver.consume(queue, 1);
@@ -318,12 +335,13 @@ final class ClientFailuresIT extends SharedBroker {
     assertThat(client.take(queue, 1).getFirst().attempts()).isZero();
   }
 
+  @Tag("clients")
   @ParameterizedTest
   @EnumSource
   void shouldKeepTheJobOfAFrozenWorkerForItsVisibilityTimeout(Language language) throws Exception {
-    String queue = createQueue(language, "frozen", LONG_LEASE);
+    String queue = createQueue(LONG_LEASE);
     int port = LoopbackPorts.free();
-    try (LinkProxy proxy = LinkProxy.open(port, broker.address().port());
+    try (LinkProxy proxy = LinkProxy.open(port, broker.port());
         ClientDriver driver = start(language, Map.of("VEZ_ADDR", address(port)))) {
       var _ = publish(driver, queue, Map.of("together", "2"));
       driver.consume(queue, 2);
@@ -336,15 +354,17 @@ final class ClientFailuresIT extends SharedBroker {
       driver.signal("CONT");
 
       assertThat(driver.publish("single", queue, Map.of(), List.of("next"))).isEmpty();
-      Conditions.await(() -> stats(queue).getDepth() == 0);
+      awaitEmpty(queue);
+      driver.awaitEvents(queue);
       assertThat(driver.events("started")).containsExactly("job", "next");
     }
   }
 
+  @Tag("ci")
   @ParameterizedTest
   @EnumSource
   void shouldStopAJobWhoseLeaseItHasLost(Language language) throws Exception {
-    String queue = createQueue(language, "lost", SHORT_LEASE);
+    String queue = createQueue(SHORT_LEASE);
     try (ClientDriver driver = start(language, Map.of())) {
       String id = publish(driver, queue, Map.of("awaits_stop", "throw"));
       driver.consume(queue, 1);
@@ -360,12 +380,13 @@ final class ClientFailuresIT extends SharedBroker {
   }
 
   /** Only the stream that delivered a job is notified, so an extension must tell the worker. */
+  @Tag("ci")
   @ParameterizedTest
   @EnumSource
   void shouldStopAJobThatIsCancelledAfterItsConnectionBroke(Language language) throws Exception {
-    String queue = createQueue(language, "reconnected", Duration.ofSeconds(4));
+    String queue = createQueue(Duration.ofSeconds(4));
     int port = LoopbackPorts.free();
-    try (LinkProxy proxy = LinkProxy.open(port, broker.address().port());
+    try (LinkProxy proxy = LinkProxy.open(port, broker.port());
         ClientDriver driver = start(language, Map.of("VEZ_ADDR", address(port)))) {
       String id = publish(driver, queue, Map.of("awaits_stop", "throw", "handle", "true"));
       driver.consume(queue, 1);
@@ -378,11 +399,12 @@ final class ClientFailuresIT extends SharedBroker {
     }
   }
 
+  @Tag("ci")
   @ParameterizedTest
   @EnumSource
   void shouldPublishWithALateAck(Language language) throws Exception {
-    String queue = createQueue(language, "late-ack", SHORT_LEASE);
-    String next = createQueue(language, "after-late-ack", LONG_LEASE);
+    String queue = createQueue(SHORT_LEASE);
+    String next = createQueue(LONG_LEASE);
     try (ClientDriver driver = start(language, Map.of())) {
       var _ = publish(driver, queue, Map.of("then", next, "awaits_stop", "return"));
       driver.consume(queue, 1);
@@ -394,17 +416,18 @@ final class ClientFailuresIT extends SharedBroker {
       Conditions.await("the lease to expire", () -> stats(queue).getInFlight() == 0);
       driver.signal("CONT");
 
-      Conditions.await("the late ack", () -> stats(queue).getDepth() == 0);
+      awaitEmpty(queue);
       assertThat(stats(next).getDepth()).isOne();
     }
   }
 
   // Late deliveries
 
+  @Tag("ci")
   @ParameterizedTest
   @EnumSource
   void shouldNotStartAJobThatWasDeliveredWhileItWasFrozen(Language language) throws Exception {
-    String queue = "asleep-" + language;
+    String queue = Brokers.newQueue();
     client
         .vez()
         .declareQueue(
@@ -416,7 +439,7 @@ final class ClientFailuresIT extends SharedBroker {
     try (ClientDriver driver = start(language, Map.of())) {
       driver.consume(queue, 1);
       publishInLane(queue, "before");
-      Conditions.await(() -> stats(queue).getDepth() == 0);
+      awaitEmpty(queue);
       driver.signal("STOP");
 
       publishInLane(queue, "created", "paid", "shipped");
@@ -433,6 +456,7 @@ final class ClientFailuresIT extends SharedBroker {
     }
   }
 
+  @Tag("ci")
   @ParameterizedTest
   @EnumSource
   void shouldConfirmOnlyALeaseThatMayHaveExpired(Language language) throws Exception {
@@ -478,6 +502,7 @@ final class ClientFailuresIT extends SharedBroker {
     }
   }
 
+  @Tag("ci")
   @ParameterizedTest
   @EnumSource
   void shouldContinueWhateverTheDurationOfALease(Language language) throws Exception {
@@ -504,7 +529,7 @@ final class ClientFailuresIT extends SharedBroker {
     }
   }
 
-  private void publishInLane(String queue, String... payloads) {
+  private static void publishInLane(String queue, String... payloads) {
     var _ =
         client
             .vez()
@@ -512,29 +537,20 @@ final class ClientFailuresIT extends SharedBroker {
                 Stream.of(payloads).map(each -> Message.of(queue, each).lane("order")).toList());
   }
 
-  private ClientDriver start(Language language, Map<String, String> settings)
+  private static ClientDriver start(Language language, Map<String, String> settings)
       throws IOException, InterruptedException {
-    language.assumeAvailable();
     Map<String, String> environment = new HashMap<>(settings);
-    environment.putIfAbsent("VEZ_ADDR", broker.address().toString());
-    return new ClientDriver(command(language), environment);
-  }
-
-  private synchronized List<String> command(Language language)
-      throws IOException, InterruptedException {
-    if (!commands.containsKey(language)) {
-      commands.put(language, language.prepare(folder));
-    }
-    return commands.get(language);
+    environment.putIfAbsent("VEZ_ADDR", broker.url());
+    return new ClientDriver(language, environment);
   }
 
   private static String address(int port) {
     return "http://127.0.0.1:" + port;
   }
 
-  private String createQueue(Language language, String name, Duration lease) {
+  private static String createQueue(Duration lease) {
     return join(
-        client.createQueue(NewQueue.named(name + "-" + language).withVisibilityTimeout(lease)));
+        client.createQueue(NewQueue.named(Brokers.newQueue()).withVisibilityTimeout(lease)));
   }
 
   /** Publishes a message with the payload {@code job}, and returns its ID. */
@@ -546,7 +562,11 @@ final class ClientFailuresIT extends SharedBroker {
     return ClientDriver.list(answer, list).getFirst();
   }
 
-  private GetStatsResponse stats(String queue) {
+  private static void awaitEmpty(String queue) {
+    Attempts.until(queue + " to be empty", ClientDriver.LIMIT, () -> stats(queue).getDepth() == 0);
+  }
+
+  private static GetStatsResponse stats(String queue) {
     return join(client.queueStats(queue));
   }
 }

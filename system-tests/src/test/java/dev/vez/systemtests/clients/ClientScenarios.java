@@ -5,26 +5,18 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.google.protobuf.Struct;
-import dev.vez.app.server.TestConfig;
-import dev.vez.app.server.VezServer;
-import dev.vez.app.tls.CertificateAuthority;
-import dev.vez.app.tls.Identity;
-import dev.vez.app.tls.PemFile;
 import dev.vez.client.Cells;
-import dev.vez.client.ClientOptions;
 import dev.vez.client.Job;
-import dev.vez.client.TlsOptions;
-import dev.vez.ports.runtime.Conditions;
 import dev.vez.protos.fila.v1.CreateApiKeyResponse;
 import dev.vez.systemtests.harness.ApiKeys;
-import dev.vez.systemtests.harness.BrokerProcess;
-import dev.vez.systemtests.harness.BrokerSpec;
+import dev.vez.systemtests.harness.Attempts;
+import dev.vez.systemtests.harness.Broker;
+import dev.vez.systemtests.harness.Brokers;
 import dev.vez.systemtests.harness.NewQueue;
 import dev.vez.systemtests.harness.Release;
+import dev.vez.systemtests.harness.TestCertificates;
 import dev.vez.systemtests.harness.TestClient;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -34,19 +26,14 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.parallel.ResourceAccessMode;
-import org.junit.jupiter.api.parallel.ResourceLock;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /**
  * What the client of each language must do, with TLS and an API key. Languages that are not
@@ -56,103 +43,47 @@ import org.junit.jupiter.params.provider.MethodSource;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 abstract class ClientScenarios {
 
-  private static final String ROOT = "a-bootstrap-key-of-more-than-32-characters";
-  private static final Duration LEASE = Duration.ofSeconds(1);
   private static final Duration SHUTDOWN = Duration.ofSeconds(20);
   private static final String TRACE = "00-4bf92f3577b34da6a3ce929d0e0e4736-00f067aa0ba902b7-01";
 
   /** Exit code of a Java process that was ended by SIGTERM. */
   private static final int TERMINATED = 128 + 15;
 
-  /** A test that restarts brokers or changes their leader must hold this lock. */
-  static final String BROKERS = "brokers";
+  @RegisterExtension static final Brokers brokers = new Brokers();
 
-  private final Map<Language, List<String>> commands = new EnumMap<>(Language.class);
   private final Map<Language, ClientDriver> drivers = new EnumMap<>(Language.class);
-  private Path folder;
   private String addresses;
   private Cells cells;
 
   /** Administrators, by the name of their cell. */
   private final Map<String, TestClient> roots = new LinkedHashMap<>();
 
-  abstract List<Language> languages();
-
   /** The build whose clients are tested. */
   Release clients() {
     return Release.CURRENT;
   }
 
-  /** Starts the brokers. Returns their ports. */
-  abstract List<Integer> startBrokers();
-
-  abstract void stopBrokers();
+  /** Starts the brokers, each with TLS and an API key. */
+  abstract List<Broker> startBrokers();
 
   /** Returns the address for the clients. By default, the brokers are one cluster. */
-  String address(List<String> brokers) {
-    return String.join(",", brokers);
+  String address(List<String> urls) {
+    return String.join(",", urls);
   }
 
   @BeforeAll
-  void start(@TempDir Path empty) throws IOException {
-    folder = empty;
-    CertificateAuthority authority = CertificateAuthority.create("Test CA", Duration.ofDays(1));
-    Identity broker = authority.issueServer(List.of("localhost"), Duration.ofDays(1));
-    write("ca.pem", PemFile.of(authority.identity().certificate()));
-    write("broker.pem", PemFile.of(broker.certificate()));
-    write("broker.key", PemFile.of(broker.key()));
-    addresses = address(startBrokers().stream().map(port -> "https://localhost:" + port).toList());
+  void connect() {
+    List<Broker> started = startBrokers();
+    addresses = address(started.stream().map(Broker::url).toList());
     cells = Cells.parse(addresses);
-    ClientOptions options =
-        ClientOptions.DEFAULT
-            .withTls(new TlsOptions(folder.resolve("ca.pem"), null, null))
-            .withApiKey(ROOT);
-    cells.names().forEach(cell -> roots.put(cell, TestClient.of(cells.nodes(cell), options)));
-  }
-
-  private void write(String name, String content) throws IOException {
-    var _ = Files.writeString(folder.resolve(name), content);
-  }
-
-  @AfterAll
-  void stop() {
-    drivers.values().forEach(ClientDriver::close);
-    roots.values().forEach(TestClient::close);
-    stopBrokers();
-  }
-
-  /** Starts a broker that requires TLS and an API key. */
-  final VezServer startBroker(String name, String... settings) {
-    return VezServer.start(
-        TestConfig.with(
-            folder.resolve(name),
-            Stream.concat(security(), Stream.of(settings)).toArray(String[]::new)));
-  }
-
-  /** Like {@link #startBroker}, in a process of its own. */
-  final BrokerProcess startProcess(Release release) {
-    BrokerProcess broker =
-        BrokerProcess.start(
-            BrokerSpec.in(folder)
-                .with(release)
-                .withJvmFlags("-Xmx256m")
-                .withSettings(
-                    security()
-                        .map(each -> each.split("=", 2))
-                        .collect(Collectors.toMap(each -> each[0], each -> "'" + each[1] + "'"))));
-    broker.awaitPort(Duration.ofMinutes(2));
-    return broker;
-  }
-
-  private Stream<String> security() {
-    return Stream.of(
-        "tls.cert_file=" + folder.resolve("broker.pem"),
-        "tls.key_file=" + folder.resolve("broker.key"),
-        "auth.bootstrap_apikey=" + ROOT);
+    for (String cell : cells.names()) {
+      TestClient root = TestClient.of(cells.nodes(cell), started.getFirst().options());
+      roots.put(cell, brokers.closeLater(root));
+    }
   }
 
   @ParameterizedTest
-  @MethodSource("languages")
+  @EnumSource
   void shouldPublishAndProcessTenJobsInParallel(Language language) throws Exception {
     ClientDriver driver = driver(language);
     String queue = createQueue(language, "parallel");
@@ -165,7 +96,7 @@ abstract class ClientScenarios {
 
     driver.consume(queue, 10);
 
-    Conditions.await(() -> depth(queue) == 0);
+    awaitEmpty(driver, queue);
     List<Struct> events =
         driver.events().stream().filter(each -> each.toString().contains("parallel ")).toList();
     assertThat(ClientDriver.texts(events, "finished"))
@@ -179,7 +110,7 @@ abstract class ClientScenarios {
   }
 
   @ParameterizedTest
-  @MethodSource("languages")
+  @EnumSource
   void shouldMoveAPoisonMessageToTheDeadLetters(Language language) throws Exception {
     String queue = createQueue(language, "poison");
     join(root(queue).setConfig("queue." + queue + ".max_attempts", "2"));
@@ -191,11 +122,12 @@ abstract class ClientScenarios {
 
     Job letter = take(queue + ".dlq");
     assertThat(letter.headers().get("vez-failure")).contains("no such file");
+    driver.awaitEvents(queue);
     assertThat(driver.events("started").stream().filter("poison"::equals)).hasSize(2);
   }
 
   @ParameterizedTest
-  @MethodSource("languages")
+  @EnumSource
   void shouldDelayAndCancelMessages(Language language) throws Exception {
     String queue = createQueue(language, "scheduled");
     ClientDriver driver = driver(language);
@@ -218,22 +150,24 @@ abstract class ClientScenarios {
   }
 
   @ParameterizedTest
-  @MethodSource("languages")
+  @EnumSource
   void shouldFinishAJobOnceThatTakesLongerThanItsLease(Language language) throws Exception {
-    String queue = createQueue(language, "long");
+    String queue =
+        createQueue(
+            NewQueue.named("long-" + language).withVisibilityTimeout(Duration.ofSeconds(1)));
     ClientDriver driver = driver(language);
     driver.consume(queue, 2);
 
     assertThat(driver.publish("single", queue, Map.of("takes_ms", "2500"), List.of("long")))
         .isEmpty();
 
-    Conditions.await(() -> depth(queue) == 0);
+    awaitEmpty(driver, queue);
     assertThat(driver.events("started").stream().filter("long"::equals)).hasSize(1);
     assertThat(depth(queue + ".dlq")).isZero();
   }
 
   @ParameterizedTest
-  @MethodSource("languages")
+  @EnumSource
   void shouldFinishItsJobAndLeaveTheOthersOnSigterm(Language language) throws Exception {
     String queue = createQueue(language, "stopped");
     try (ClientDriver driver = start(language)) {
@@ -252,11 +186,10 @@ abstract class ClientScenarios {
   }
 
   @ParameterizedTest
-  @MethodSource("languages")
+  @EnumSource
   void shouldStopAndReleaseItsJobAfterTheShutdownTimeout(Language language) throws Exception {
-    String queue = "released-" + language;
-    roots().forEach(root -> root.vez().declareQueue(queue));
-    try (ClientDriver driver = start(language, ROOT, Duration.ofMillis(200))) {
+    String queue = createQueue(language, "released");
+    try (ClientDriver driver = start(language, Broker.ROOT_KEY, Duration.ofMillis(200))) {
       // After the shutdown signal, not even this verdict counts.
       Map<String, String> headers = Map.of("awaits_stop", "return", "verdict", "permanent");
       assertThat(driver.publish("single", queue, headers, List.of("endless"))).isEmpty();
@@ -266,7 +199,6 @@ abstract class ClientScenarios {
       driver.terminate();
 
       assertThat(driver.awaitExit()).isIn(0, TERMINATED);
-      Conditions.await(() -> !driver.events("stopped").isEmpty());
       driver.awaitStop("endless", "shutdown");
     }
     assertThat(join(root(queue).queueStats(queue)).getInFlight()).isZero();
@@ -274,9 +206,8 @@ abstract class ClientScenarios {
     assertThat(take(queue).attempts()).isZero();
   }
 
-  /** Nested, so that its scenarios run in parallel, except with tests that disturb the brokers. */
+  /** Nested, so that its scenarios run in parallel. */
   @Nested
-  @ResourceLock(value = BROKERS, mode = ResourceAccessMode.READ)
   final class Jobs extends JobScenarios {
     Jobs() {
       super(ClientScenarios.this);
@@ -284,7 +215,7 @@ abstract class ClientScenarios {
   }
 
   @ParameterizedTest
-  @MethodSource("languages")
+  @EnumSource
   void shouldTellThatItsKeyIsRevoked(Language language) throws Exception {
     String queue = createQueue(language, "revoked");
     Map<String, CreateApiKeyResponse> keys = new LinkedHashMap<>();
@@ -306,7 +237,7 @@ abstract class ClientScenarios {
   }
 
   @ParameterizedTest
-  @MethodSource("languages")
+  @EnumSource
   void shouldContinueTheTraceOfTheProducer(Language language) throws Exception {
     String queue = createQueue(language, "traced");
     ClientDriver driver = driver(language);
@@ -327,7 +258,7 @@ abstract class ClientScenarios {
       throws IOException, InterruptedException {
     ClientDriver driver = drivers.get(language);
     if (driver == null) {
-      driver = start(language);
+      driver = brokers.closeLater(start(language));
       drivers.put(language, driver);
     }
     return driver;
@@ -335,34 +266,38 @@ abstract class ClientScenarios {
 
   /** Starts another driver, which the caller must close. */
   final ClientDriver start(Language language) throws IOException, InterruptedException {
-    return start(language, ROOT, SHUTDOWN);
+    return start(language, Broker.ROOT_KEY, SHUTDOWN);
   }
 
-  private synchronized ClientDriver start(Language language, String apiKey, Duration shutdown)
+  private ClientDriver start(Language language, String apiKey, Duration shutdown)
       throws IOException, InterruptedException {
-    language.assumeAvailable();
-    if (!commands.containsKey(language)) {
-      commands.put(language, language.prepare(clients(), folder));
-    }
     return new ClientDriver(
-        commands.get(language),
+        language,
+        clients(),
         Map.of(
-            "PYTHONPATH",
-            clients().sources().resolve("clients/python").toString(),
             "VEZ_ADDR",
             addresses,
             "VEZ_API_KEY",
             apiKey,
-            "DRIVER_SHUTDOWN_MS",
-            Long.toString(shutdown.toMillis()),
             "VEZ_TLS_CA_CERT",
-            folder.resolve("ca.pem").toString()));
+            TestCertificates.AUTHORITY.toString(),
+            "DRIVER_SHUTDOWN_MS",
+            Long.toString(shutdown.toMillis())));
   }
 
-  /** Creates a queue whose leases are short. */
-  final String createQueue(Language language, String name) {
-    NewQueue queue = NewQueue.named(name + "-" + language).withVisibilityTimeout(LEASE);
-    return roots().stream().map(root -> join(root.createQueue(queue))).toList().getFirst();
+  private String createQueue(Language language, String name) {
+    return createQueue(NewQueue.named(name + "-" + language));
+  }
+
+  private String createQueue(NewQueue queue) {
+    roots().forEach(root -> join(root.createQueue(queue)));
+    return queue.name();
+  }
+
+  /** Waits until all messages are settled, and the driver's events about them have arrived. */
+  final void awaitEmpty(ClientDriver driver, String queue) {
+    Attempts.until(queue + " to be empty", ClientDriver.LIMIT, () -> depth(queue) == 0);
+    driver.awaitEvents(queue);
   }
 
   /** Number of messages that are pending or in flight. */

@@ -15,7 +15,6 @@ import dev.vez.protos.vez.v1.VezServiceGrpc;
 import dev.vez.systemtests.clients.FuzzedBroker.Queue;
 import dev.vez.systemtests.clients.FuzzedBroker.Traffic;
 import io.grpc.MethodDescriptor;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.time.ZoneOffset;
 import java.time.ZonedDateTime;
@@ -28,11 +27,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.function.Function;
-import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -45,7 +42,6 @@ import org.junit.jupiter.params.provider.EnumSource;
  * <p>Each fault of a subscription has a queue of its own, so that all run at once. Meanwhile, the
  * faults of the other calls run one after the other. {@code -Dvez.seed=N} repeats a random run.
  */
-@Tag("long")
 @Timeout(600)
 @Execution(ExecutionMode.CONCURRENT)
 final class FuzzedBrokerIT {
@@ -56,36 +52,16 @@ final class FuzzedBrokerIT {
   /** Clients wait at least 10 ms before a retry. A timer may fire a little early. */
   private static final Duration RETRY_GAP_MIN = Duration.ofMillis(8);
 
-  @TempDir private Path folder;
-
-  /** Takes all missing fields and unknown enum values, and a fixed sample of the other values. */
-  @ParameterizedTest
-  @EnumSource
-  void shouldSurviveCommonFaults(Language language) throws Exception {
-    Random sample = new Random(1);
-    checkEach(
-        language,
-        fault -> fault.name().matches(".*(missing|UNKNOWN_ENUM.*)") || sample.nextInt(8) == 0,
-        Faults.ofStreams());
-  }
-
-  @Tag("soak")
+  @Tag("clients")
   @ParameterizedTest
   @EnumSource
   void shouldSurviveEachFault(Language language) throws Exception {
-    checkEach(language, _ -> true, concat(Faults.ofStreams(), List.of(Faults.NO_HEADERS)));
-  }
-
-  private void checkEach(Language language, Predicate<Fault> ofFields, List<Fault> ofPublishStreams)
-      throws Exception {
-    Function<Descriptor, List<Fault>> fields =
-        type -> Faults.ofFields(type).stream().filter(ofFields).toList();
     try (FuzzedBroker broker = new FuzzedBroker();
         ClientDriver driver = start(language, broker)) {
       List<Fault> faults = new ArrayList<>(List.of(Faults.NO_HEADERS, Faults.FLOOD, Faults.STOPS));
       faults.addAll(Faults.ofResponses());
       faults.addAll(Faults.ofStreams());
-      faults.addAll(fields.apply(SubscribeResponse.getDescriptor()));
+      faults.addAll(Faults.ofFields(SubscribeResponse.getDescriptor()));
       long start = System.nanoTime();
       Map<String, Queue> queues = subscribe(broker, driver, faults);
       Queue endless =
@@ -96,13 +72,13 @@ final class FuzzedBrokerIT {
       queues.put(Faults.SETTLEMENTS_FAIL.name(), endless);
       driver.consume("endless", CONCURRENCY);
 
-      checkCalls(broker, driver, fields);
+      checkCalls(broker, driver, Faults::ofFields);
 
       assertThat(endless.traffic().deliveries()).as("jobs with unconfirmed acks").isLessThan(2_000);
       assertThat(driver.events("started")).as("jobs beyond the credit").doesNotContain("flood");
       checkTrafficAndHeal(queues, start);
 
-      concat(Faults.ofResponses(), ofPublishStreams)
+      concat(Faults.ofResponses(), concat(Faults.ofStreams(), List.of(Faults.NO_HEADERS)))
           .forEach(each -> check(broker, driver, VezServiceGrpc.getPublishMethod(), each));
       Faults.ofResponses()
           .forEach(each -> check(broker, driver, VezServiceGrpc.getCancelMethod(), each));
@@ -118,7 +94,7 @@ final class FuzzedBrokerIT {
     }
   }
 
-  @Tag("soak")
+  @Tag("clients")
   @ParameterizedTest
   @EnumSource
   void shouldSurviveRandomCombinationsOfFaults(Language language) throws Exception {
@@ -143,6 +119,7 @@ final class FuzzedBrokerIT {
     }
   }
 
+  @Tag("ci")
   @ParameterizedTest
   @EnumSource
   void shouldReadTheRetryAfterHeaderAsAMinimumInEveryVerdict(Language language) throws Exception {
@@ -209,10 +186,9 @@ final class FuzzedBrokerIT {
     }
   }
 
-  private ClientDriver start(Language language, FuzzedBroker broker) throws Exception {
-    language.assumeAvailable();
+  private static ClientDriver start(Language language, FuzzedBroker broker) throws Exception {
     return new ClientDriver(
-        language.prepare(folder), Map.of("VEZ_ADDR", broker.address(), "DRIVER_TIMEOUT_MS", "300"));
+        language, Map.of("VEZ_ADDR", broker.address(), "DRIVER_TIMEOUT_MS", "300"));
   }
 
   // Subscriptions

@@ -5,11 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.vez.ports.runtime.Conditions;
-import dev.vez.protos.vez.v1.DeleteQueueRequest;
-import dev.vez.protos.vez.v1.ListQueuesRequest;
-import dev.vez.protos.vez.v1.QueueInfo;
+import dev.vez.systemtests.harness.Broker;
+import dev.vez.systemtests.harness.Brokers;
 import dev.vez.systemtests.harness.Programs;
-import dev.vez.systemtests.harness.SharedBroker;
+import dev.vez.systemtests.harness.Queues;
 import dev.vez.systemtests.outbox.Postgres;
 import dev.vez.systemtests.outbox.RelayProcess;
 import java.io.File;
@@ -28,6 +27,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -37,9 +37,9 @@ import org.junit.jupiter.params.provider.MethodSource;
  * compares what it prints with the page. {@code -Dvez.guide=cron.md} selects the pages that match a
  * regular expression.
  */
-@Tag("long")
+@Tag("ci")
 @Timeout(600)
-final class GuideExamplesIT extends SharedBroker {
+final class GuideExamplesIT {
 
   private static final String OUTBOX_PAGE = "outbox.md";
   private static final Duration LIMIT = Duration.ofMinutes(2);
@@ -74,7 +74,10 @@ final class GuideExamplesIT extends SharedBroker {
       }
       """;
 
+  @RegisterExtension static final Brokers brokers = new Brokers();
+
   @TempDir private static Path project;
+  private static Broker broker;
 
   /** Omits Python's unit tests, which {@code clients/python/check} runs with its pytest plugin. */
   static Stream<GuideExample> examples() throws IOException {
@@ -88,10 +91,11 @@ final class GuideExamplesIT extends SharedBroker {
   }
 
   @BeforeAll
-  void build() throws Exception {
+  static void build() throws Exception {
     Stream.of(Language.values()).forEach(Language::assumeAvailable);
     Programs.assumePythonModules("psycopg");
     assumeTrue(Files.exists(DRIVERS.resolve("node_modules")), "requires npm install in " + DRIVERS);
+    broker = brokers.start();
 
     List<String> javac = new ArrayList<>(List.of("--release=17", "-proc:none", "-cp", LIBRARIES));
     javac.add(write("TestRunner.java", TEST_RUNNER).toString());
@@ -122,11 +126,7 @@ final class GuideExamplesIT extends SharedBroker {
 
   @AfterEach
   void deleteQueues() {
-    var admin = client.vez().admin();
-    admin.listQueues(ListQueuesRequest.getDefaultInstance()).getQueuesList().stream()
-        .map(QueueInfo::getName)
-        .filter(name -> !name.endsWith(".dlq"))
-        .forEach(name -> admin.deleteQueue(DeleteQueueRequest.newBuilder().setQueue(name).build()));
+    Queues.deleteAll(broker);
   }
 
   @ParameterizedTest(name = "{0}", allowZeroInvocations = true)
@@ -145,7 +145,7 @@ final class GuideExamplesIT extends SharedBroker {
       Map<String, String> urls =
           Map.of(
               "DATABASE_URL", postgres.url() + "?sslmode=disable", "JDBC_URL", postgres.jdbcUrl());
-      try (RelayProcess _ = new RelayProcess(postgres, broker.address().toString())) {
+      try (RelayProcess _ = new RelayProcess(postgres, broker.url())) {
         for (GuideExample example : tabs) {
           check(example, urls);
           // Otherwise, the relay could publish the row again for the next tab.
@@ -157,7 +157,7 @@ final class GuideExamplesIT extends SharedBroker {
     }
   }
 
-  private void check(GuideExample example, Map<String, String> variables) throws Exception {
+  private static void check(GuideExample example, Map<String, String> variables) throws Exception {
     if (example.isUnitTest()) {
       var _ = run(command(example), variables);
       return;
@@ -195,7 +195,7 @@ final class GuideExamplesIT extends SharedBroker {
   }
 
   /** Returns the standard output of a command, which must succeed. */
-  private String run(List<String> command, Map<String, String> variables) throws Exception {
+  private static String run(List<String> command, Map<String, String> variables) throws Exception {
     Process process = start(command, variables);
     try {
       assertThat(process.waitFor()).as("exit code after:%n%s%s", output(), log()).isZero();
@@ -206,8 +206,8 @@ final class GuideExamplesIT extends SharedBroker {
   }
 
   /** Sends SIGTERM to a worker when it has printed so many lines, and returns all its output. */
-  private String runUntilPrinted(List<String> command, Map<String, String> variables, long lines)
-      throws Exception {
+  private static String runUntilPrinted(
+      List<String> command, Map<String, String> variables, long lines) throws Exception {
     Process process = start(command, variables);
     try {
       Conditions.await(
@@ -223,14 +223,15 @@ final class GuideExamplesIT extends SharedBroker {
     }
   }
 
-  private Process start(List<String> command, Map<String, String> variables) throws IOException {
+  private static Process start(List<String> command, Map<String, String> variables)
+      throws IOException {
     ProcessBuilder program =
         new ProcessBuilder(command)
             .directory(project.toFile())
             .redirectOutput(project.resolve("output").toFile())
             .redirectError(project.resolve("log").toFile());
     program.environment().putAll(variables);
-    program.environment().put("VEZ_ADDR", broker.address().toString());
+    program.environment().put("VEZ_ADDR", broker.url());
     program.environment().put("PYTHONPATH", Language.CLIENTS.resolve("python").toString());
     return program.start();
   }

@@ -15,22 +15,21 @@ import dev.vez.client.RetryAfter;
 import dev.vez.client.VezException;
 import dev.vez.ports.runtime.Conditions;
 import dev.vez.protos.fila.v1.GetStatsResponse;
-import dev.vez.systemtests.harness.BrokerProcess;
+import dev.vez.systemtests.harness.Broker;
+import dev.vez.systemtests.harness.Folders;
+import dev.vez.systemtests.harness.LoggedErrors;
 import dev.vez.systemtests.harness.NewQueue;
 import dev.vez.systemtests.harness.TestClient;
 import java.io.IOException;
 import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
-import java.util.Comparator;
 import java.util.Map;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.UnaryOperator;
-import java.util.stream.Stream;
 import net.jqwik.api.Arbitraries;
 import net.jqwik.api.Arbitrary;
 import net.jqwik.api.Combinators;
@@ -46,24 +45,23 @@ import net.jqwik.api.statistics.Statistics;
 
 /** One worker of the Java client handles random messages with random faults, on a real broker. */
 @SuppressWarnings("NullAway.Init") // jqwik calls start first.
-@Tag("long")
+@Tag("ci")
 class JavaClientPropertiesIT {
 
   private static final String QUEUE = "random";
 
   private final BlockingQueue<Job> received = new LinkedBlockingQueue<>();
   private final BlockingQueue<JobHandler> handlers = new LinkedBlockingQueue<>();
-  private Path folder;
-  private BrokerProcess broker;
+  private Broker broker;
   private TestClient client;
   private Producer producer;
   private Consumer worker;
 
   @BeforeProperty
   void start() throws IOException {
-    folder = Files.createTempDirectory("vez");
-    broker = BrokerProcess.startServing(folder);
-    client = TestClient.of(broker.address());
+    LoggedErrors.watch();
+    broker = Broker.at(Files.createTempDirectory("vez")).start();
+    client = broker.client();
     client.createQueue(NewQueue.named(QUEUE)).toCompletableFuture().join();
     client.setConfig("queue." + QUEUE + ".max_attempts", "1").toCompletableFuture().join();
     producer = client.producer();
@@ -78,14 +76,10 @@ class JavaClientPropertiesIT {
   }
 
   @AfterProperty
-  void stop() throws IOException {
-    client.close();
+  void stop() {
     broker.close();
-    try (Stream<Path> files = Files.walk(folder)) {
-      for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
-        Files.delete(file);
-      }
-    }
+    Folders.delete(broker.dataFolder());
+    LoggedErrors.assertNone();
   }
 
   /** Shrinking would only repeat the wait for a worker that has stopped. */

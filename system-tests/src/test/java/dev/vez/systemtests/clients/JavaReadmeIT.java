@@ -4,7 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.vez.cli.Vez;
 import dev.vez.ports.runtime.Conditions;
-import dev.vez.systemtests.harness.SharedBroker;
+import dev.vez.systemtests.harness.Broker;
+import dev.vez.systemtests.harness.Brokers;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -18,12 +19,13 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Compiles and runs the samples in the README of the Java client, each in a process of its own. */
-@Tag("long")
+@Tag("ci")
 @Timeout(300)
-final class JavaReadmeIT extends SharedBroker {
+final class JavaReadmeIT {
 
   private static final String JAVA =
       Path.of(System.getProperty("java.home"), "bin", "java").toString();
@@ -63,10 +65,14 @@ final class JavaReadmeIT extends SharedBroker {
       }
       """;
 
+  @RegisterExtension static final Brokers brokers = new Brokers();
+
   @TempDir private static Path project;
+  private static Broker broker;
 
   @BeforeAll
-  void compile() throws IOException {
+  static void compile() throws IOException {
+    broker = brokers.start();
     List<String> samples =
         Pattern.compile("\n```java\n(.*?)\n```\n", Pattern.DOTALL)
             .matcher(Files.readString(Language.CLIENTS.resolve("java/README.md")))
@@ -117,7 +123,7 @@ final class JavaReadmeIT extends SharedBroker {
   void shouldDeclarePublishAndCancel() throws Exception {
     var _ = run("Statements");
 
-    assertThat(client.queueStats("llm").toCompletableFuture().join().getDepth()).isOne();
+    assertThat(broker.client().queueStats("llm").toCompletableFuture().join().getDepth()).isOne();
   }
 
   private static List<String> reports() {
@@ -128,7 +134,7 @@ final class JavaReadmeIT extends SharedBroker {
     return Files.writeString(project.resolve(name), content).toString();
   }
 
-  private String run(String main) throws IOException, InterruptedException {
+  private static String run(String main) throws IOException, InterruptedException {
     Process process = start(main);
     try {
       int code = process.waitFor();
@@ -139,7 +145,7 @@ final class JavaReadmeIT extends SharedBroker {
     return output(main);
   }
 
-  private Process start(String main) throws IOException {
+  private static Process start(String main) throws IOException {
     ProcessBuilder program =
         new ProcessBuilder(
                 JAVA,
@@ -149,7 +155,7 @@ final class JavaReadmeIT extends SharedBroker {
                 main)
             .redirectErrorStream(true)
             .redirectOutput(project.resolve(main + ".log").toFile());
-    program.environment().put("VEZ_ADDR", broker.address().toString());
+    program.environment().put("VEZ_ADDR", broker.url());
     program.environment().put("VEZ", project.resolve("vez").toString());
     return program.start();
   }

@@ -18,18 +18,16 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /**
  * What the client of each language must do with tenants, verdicts, the stop signal, chains,
  * batches, schedules, results and lanes. The scenarios share one driver for each language. Each has
  * its own queue, whose name begins its payloads.
  */
-@TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Execution(ExecutionMode.CONCURRENT)
 abstract class JobScenarios {
 
@@ -44,14 +42,10 @@ abstract class JobScenarios {
     this.suite = suite;
   }
 
-  final List<Language> languages() {
-    return suite.languages();
-  }
-
   // Tenants and limits
 
   @ParameterizedTest
-  @MethodSource("languages")
+  @EnumSource
   void shouldLetTwoTenantsTakeTurnsWithThreeJobsEach(Language language) throws Exception {
     ScenarioQueue queue =
         new ScenarioQueue(suite, language, "turns", Map.of("per_tenant", Map.of("concurrency", 3)));
@@ -71,7 +65,7 @@ abstract class JobScenarios {
   }
 
   @ParameterizedTest
-  @MethodSource("languages")
+  @EnumSource
   void shouldDeclareTheWeightOfATenant(Language language) throws Exception {
     ScenarioQueue queue = new ScenarioQueue(suite, language, "weights", Map.of());
     queue.declare(
@@ -86,7 +80,7 @@ abstract class JobScenarios {
   }
 
   @ParameterizedTest
-  @MethodSource("languages")
+  @EnumSource
   void shouldShareALimitThatMessagesName(Language language) throws Exception {
     String limit = "shared-" + language + ":api";
     ScenarioQueue queue =
@@ -104,7 +98,7 @@ abstract class JobScenarios {
   }
 
   @ParameterizedTest
-  @MethodSource("languages")
+  @EnumSource
   void shouldWarnIfAnOverrideHidesItsDeclaration(Language language) throws Exception {
     ScenarioQueue queue = new ScenarioQueue(suite, language, "hidden", Map.of());
     OverrideRequest.Builder override = OverrideRequest.newBuilder();
@@ -118,7 +112,7 @@ abstract class JobScenarios {
   }
 
   @ParameterizedTest
-  @MethodSource("languages")
+  @EnumSource
   void shouldSendAndReceiveJson(Language language) throws Exception {
     ScenarioQueue queue = new ScenarioQueue(suite, language, "json", Map.of());
     String text = queue.payload("\"quoted\"");
@@ -141,7 +135,7 @@ abstract class JobScenarios {
   // Verdicts
 
   @ParameterizedTest
-  @MethodSource("languages")
+  @EnumSource
   void shouldRetryAfterTheTimeThatTheHandlerNames(Language language) throws Exception {
     ScenarioQueue queue = new ScenarioQueue(suite, language, "retry", Map.of());
     queue.publish("job", Map.of("verdict", "retry_after", "verdict_ms", HOUR));
@@ -154,7 +148,7 @@ abstract class JobScenarios {
   }
 
   @ParameterizedTest
-  @MethodSource("languages")
+  @EnumSource
   void shouldKnowItsLastAttempt(Language language) throws Exception {
     ScenarioQueue queue = new ScenarioQueue(suite, language, "last", Map.of("max_attempts", 2));
     queue.publish("job", Map.of("verdict", "retry_after", "verdict_ms", "0"));
@@ -169,7 +163,7 @@ abstract class JobScenarios {
   }
 
   @ParameterizedTest
-  @MethodSource("languages")
+  @EnumSource
   void shouldSnoozeWithoutAnAttemptForAtMostAWeek(Language language) throws Exception {
     ScenarioQueue queue = new ScenarioQueue(suite, language, "snooze", Map.of("max_attempts", 1));
     String tooLong = Long.toString(Duration.ofDays(8).toMillis());
@@ -183,7 +177,7 @@ abstract class JobScenarios {
   }
 
   @ParameterizedTest
-  @MethodSource("languages")
+  @EnumSource
   void shouldMakeADeadLetterOfAPermanentFailure(Language language) throws Exception {
     ScenarioQueue queue = new ScenarioQueue(suite, language, "permanent", Map.of());
     queue.publish("job", Map.of("verdict", "permanent"));
@@ -196,7 +190,7 @@ abstract class JobScenarios {
   }
 
   @ParameterizedTest
-  @MethodSource("languages")
+  @EnumSource
   void shouldPauseItsTenant(Language language) throws Exception {
     ScenarioQueue queue = new ScenarioQueue(suite, language, "pause", Map.of());
 
@@ -206,7 +200,7 @@ abstract class JobScenarios {
   }
 
   @ParameterizedTest
-  @MethodSource("languages")
+  @EnumSource
   void shouldPauseASharedLimit(Language language) throws Exception {
     String limit = "paused-" + language + ":api";
     ScenarioQueue queue =
@@ -243,7 +237,7 @@ abstract class JobScenarios {
   // The stop signal. ClientScenarios covers a shutdown, and ClientFailuresIT a lost lease.
 
   @ParameterizedTest
-  @MethodSource("languages")
+  @EnumSource
   void shouldStopAJobThatIsCancelled(Language language) throws Exception {
     ScenarioQueue queue = new ScenarioQueue(suite, language, "cancel", LONG_LEASE);
     queue.publish("job", Map.of("tenant", "a", "unique_key", "n", "awaits_stop", "throw"));
@@ -259,7 +253,7 @@ abstract class JobScenarios {
   }
 
   @ParameterizedTest
-  @MethodSource("languages")
+  @EnumSource
   void shouldCancelAllMessagesOfATenant(Language language) throws Exception {
     Map<String, Object> settings = new HashMap<>(LONG_LEASE);
     settings.put("per_tenant", Map.of("concurrency", 1));
@@ -278,7 +272,7 @@ abstract class JobScenarios {
   }
 
   @ParameterizedTest
-  @MethodSource("languages")
+  @EnumSource
   void shouldCountAStoppedJobAsAFailedAttempt(Language language) throws Exception {
     Map<String, Object> settings = new HashMap<>(LONG_LEASE);
     settings.put("max_attempts", 1);
@@ -296,7 +290,7 @@ abstract class JobScenarios {
   }
 
   @ParameterizedTest
-  @MethodSource("languages")
+  @EnumSource
   void shouldStopJobsAtTheirTimeLimitAndAckOneThatReturns(Language language) throws Exception {
     ScenarioQueue queue =
         new ScenarioQueue(suite, language, "timeout", Map.of("timeout_ms", 300, "max_attempts", 1));
@@ -312,7 +306,7 @@ abstract class JobScenarios {
   }
 
   @ParameterizedTest
-  @MethodSource("languages")
+  @EnumSource
   void shouldNotLogACancelledJobAsAFailure(Language language) throws Exception {
     ScenarioQueue queue =
         new ScenarioQueue(
@@ -330,7 +324,7 @@ abstract class JobScenarios {
   }
 
   @ParameterizedTest
-  @MethodSource("languages")
+  @EnumSource
   void shouldSendNothingIfOneOfSeveralMessagesIsInvalid(Language language) throws Exception {
     ScenarioQueue queue = new ScenarioQueue(suite, language, "invalid", Map.of());
 
@@ -346,7 +340,7 @@ abstract class JobScenarios {
   // What operators see
 
   @ParameterizedTest
-  @MethodSource("languages")
+  @EnumSource
   void shouldNameItsWorkerAndSendAStackTrace(Language language) throws Exception {
     ScenarioQueue queue = new ScenarioQueue(suite, language, "operators", Map.of());
     queue.publish("job", Map.of("unique_key", "n", "fails_with", "stack_trace"));
@@ -370,7 +364,7 @@ abstract class JobScenarios {
   // Chains
 
   @ParameterizedTest
-  @MethodSource("languages")
+  @EnumSource
   void shouldPublishWithTheAckOnlyIfTheJobSucceeds(Language language) throws Exception {
     ScenarioQueue queue = new ScenarioQueue(suite, language, "then", Map.of("max_attempts", 1));
     queue.publish("failing", Map.of("tenant", "acme", "then", queue.name, "fails", "no"));
@@ -385,7 +379,7 @@ abstract class JobScenarios {
   }
 
   @ParameterizedTest
-  @MethodSource("languages")
+  @EnumSource
   void shouldFailAJobWhoseMessagesCannotBePublished(Language language) throws Exception {
     ScenarioQueue queue = new ScenarioQueue(suite, language, "unpublished", Map.of());
     ScenarioQueue other = new ScenarioQueue(suite, language, "large", Map.of());
@@ -413,7 +407,7 @@ abstract class JobScenarios {
   // Batches
 
   @ParameterizedTest
-  @MethodSource("languages")
+  @EnumSource
   void shouldRunTheFollowUpAfterAllMembersAndTheirMessages(Language language) throws Exception {
     ScenarioQueue queue = new ScenarioQueue(suite, language, "batch", Map.of("max_attempts", 1));
 
@@ -434,7 +428,7 @@ abstract class JobScenarios {
   }
 
   @ParameterizedTest
-  @MethodSource("languages")
+  @EnumSource
   void shouldOpenABatchWithTheAck(Language language) throws Exception {
     ScenarioQueue queue = new ScenarioQueue(suite, language, "fan", Map.of());
     queue.publish("job", Map.of("tenant", "acme", "fan_out", "3"));
@@ -446,7 +440,7 @@ abstract class JobScenarios {
   }
 
   @ParameterizedTest
-  @MethodSource("languages")
+  @EnumSource
   void shouldCancelTheFollowUpOfAnIncompleteBatch(Language language) throws Exception {
     ScenarioQueue queue = new ScenarioQueue(suite, language, "incomplete", Map.of());
     Map<String, String> followUp = Map.of("unique_key", "import", "keep_ms", HOUR);
@@ -476,7 +470,7 @@ abstract class JobScenarios {
   // Handles
 
   @ParameterizedTest
-  @MethodSource("languages")
+  @EnumSource
   void shouldLookUpAndCancelWithAHandle(Language language) throws Exception {
     ScenarioQueue queue = new ScenarioQueue(suite, language, "handle", Map.of());
     for (String tenant : List.of("", "a", "acme")) {
@@ -496,7 +490,7 @@ abstract class JobScenarios {
   // Schedules
 
   @ParameterizedTest
-  @MethodSource("languages")
+  @EnumSource
   void shouldRunAScheduleUntilItIsCancelled(Language language) throws Exception {
     ScenarioQueue queue = new ScenarioQueue(suite, language, "schedule", Map.of());
     queue.publish("run", Map.of("unique_key", "often", "every_ms", "1000", "lane", "reports"));
@@ -523,7 +517,7 @@ abstract class JobScenarios {
 
   /** With cells, the tenants a and acme are apart, so one cell gets an empty declaration. */
   @ParameterizedTest
-  @MethodSource("languages")
+  @EnumSource
   void shouldEndOnlyDeclaredSchedulesThatAreNoLongerDeclared(Language language) throws Exception {
     ScenarioQueue queue = new ScenarioQueue(suite, language, "declared", Map.of());
     queue.publish("own", hourly("a", "own"));
@@ -548,7 +542,7 @@ abstract class JobScenarios {
   }
 
   @ParameterizedTest
-  @MethodSource("languages")
+  @EnumSource
   void shouldTellARunItsScheduleAndPlannedTime(Language language) throws Exception {
     ScenarioQueue queue = new ScenarioQueue(suite, language, "planned", Map.of());
     queue.declareSchedules(queue.member("run", Map.of("unique_key", "often", "every_ms", "1000")));
@@ -565,7 +559,7 @@ abstract class JobScenarios {
   // Managing jobs
 
   @ParameterizedTest
-  @MethodSource("languages")
+  @EnumSource
   void shouldRetryTheJobsOfOneTenant(Language language) throws Exception {
     ScenarioQueue queue = new ScenarioQueue(suite, language, "retry-now", Map.of());
     Map<String, String> failing = Map.of("verdict", "retry_after", "verdict_ms", HOUR);
@@ -587,7 +581,7 @@ abstract class JobScenarios {
   // Results and progress
 
   @ParameterizedTest
-  @MethodSource("languages")
+  @EnumSource
   void shouldWaitForAResult(Language language) throws Exception {
     ScenarioQueue queue = new ScenarioQueue(suite, language, "result", Map.of());
     Map<String, String> headers = Map.of("keep_ms", HOUR, "returns", "42", "takes_ms", "300");
@@ -606,7 +600,7 @@ abstract class JobScenarios {
   }
 
   @ParameterizedTest
-  @MethodSource("languages")
+  @EnumSource
   void shouldNotRepeatAJobWhoseResultCannotBeStored(Language language) throws Exception {
     ScenarioQueue queue = new ScenarioQueue(suite, language, "unstored", Map.of());
     for (String result : List.of("invalid", "huge")) {
@@ -627,7 +621,7 @@ abstract class JobScenarios {
   }
 
   @ParameterizedTest
-  @MethodSource("languages")
+  @EnumSource
   void shouldReportProgressAndPassItToTheNextAttempt(Language language) throws Exception {
     ScenarioQueue queue = new ScenarioQueue(suite, language, "progress", Map.of("max_attempts", 2));
     Map<String, String> kept = Map.of("keep_ms", HOUR, "progress", "half");
@@ -647,7 +641,7 @@ abstract class JobScenarios {
   // Lanes
 
   @ParameterizedTest
-  @MethodSource("languages")
+  @EnumSource
   void shouldRunOneJobOfEachLaneAtATime(Language language) throws Exception {
     ScenarioQueue queue =
         new ScenarioQueue(suite, language, "lanes", Map.of("per_lane", Map.of("concurrency", 1)));

@@ -4,18 +4,21 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.vez.systemtests.harness.Programs;
 import dev.vez.systemtests.harness.Release;
+import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BooleanSupplier;
 
 /** The languages for which there is a client, and how to start the driver of each. */
 enum Language {
   JAVA("a JDK", () -> true) {
     @Override
-    List<String> prepare(Release release, Path folder) {
+    List<String> prepare(Release release) {
       return Programs.client(release, JavaDriver.class);
     }
   },
@@ -23,7 +26,7 @@ enum Language {
       "python3 with grpcio and pydantic",
       () -> Programs.hasPythonModule("grpc") && Programs.hasPythonModule("pydantic")) {
     @Override
-    List<String> prepare(Release release, Path folder) {
+    List<String> prepare(Release release) {
       return List.of(
           "python3", release.sources().resolve("clients/conformance/driver.py").toString());
     }
@@ -32,15 +35,18 @@ enum Language {
       "'npm install' in clients/node",
       () -> Files.exists(Path.of("../clients/node/node_modules"))) {
     @Override
-    List<String> prepare(Release release, Path folder) {
+    List<String> prepare(Release release) {
       return List.of(
           "node", release.sources().resolve("clients/conformance/driver.mjs").toString());
     }
   },
   GO("go", () -> Programs.isInstalled("go")) {
     @Override
-    List<String> prepare(Release release, Path folder) throws IOException, InterruptedException {
-      String driver = folder.resolve("driver").toAbsolutePath().toString();
+    List<String> prepare(Release release) throws IOException, InterruptedException {
+      Path folder = Files.createTempDirectory("vez-driver");
+      String driver = folder.resolve("driver").toString();
+      folder.toFile().deleteOnExit();
+      new File(driver).deleteOnExit();
       // Built within the client's module, whose go.mod names the oldest supported gRPC.
       Process build =
           new ProcessBuilder(
@@ -65,6 +71,9 @@ enum Language {
   /** The folder with the clients and their drivers. */
   static final Path CLIENTS = Path.of("..", "clients").toAbsolutePath().normalize();
 
+  /** The drivers that this JVM has prepared, by language and release. */
+  private static final Map<List<?>, List<String>> COMMANDS = new ConcurrentHashMap<>();
+
   /** What a machine without the language lacks. */
   private final String requirement;
 
@@ -88,17 +97,16 @@ enum Language {
     assumeTrue(isAvailable(), "requires " + requirement + ", and this language in vez.languages");
   }
 
-  /** Prepares the driver of the current release. */
-  List<String> prepare(Path folder) throws IOException, InterruptedException {
-    return prepare(Release.CURRENT, folder);
+  /** Returns the command that starts the driver with the client of a release. */
+  synchronized List<String> command(Release release) throws IOException, InterruptedException {
+    List<String> command = COMMANDS.get(List.of(this, release));
+    if (command == null) {
+      command = prepare(release);
+      COMMANDS.put(List.of(this, release), command);
+    }
+    return command;
   }
 
-  /**
-   * Builds the driver if necessary, and returns the command that starts it.
-   *
-   * @param release whose client the driver uses
-   * @param folder an existing folder for build results
-   */
-  abstract List<String> prepare(Release release, Path folder)
-      throws IOException, InterruptedException;
+  /** Builds the driver if necessary, and returns the command that starts it. */
+  abstract List<String> prepare(Release release) throws IOException, InterruptedException;
 }

@@ -13,6 +13,7 @@ import dev.vez.protos.vez.v1.PeekMessagesRequest;
 import dev.vez.protos.vez.v1.PeekedMessage;
 import dev.vez.protos.vez.v1.RedriveRequest;
 import dev.vez.protos.vez.v1.VezAdminGrpc;
+import dev.vez.systemtests.harness.Attempts;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.HashMap;
@@ -190,17 +191,16 @@ final class ScenarioQueue {
 
   /** Waits until all messages are settled, and expects no dead letters. */
   void awaitEmpty() {
-    Conditions.await(() -> suite.depth(name) == 0);
+    suite.awaitEmpty(driver, name);
     assertThat(suite.depth(name + ".dlq")).isZero();
-    // Events come in order, so all earlier ones have arrived with this answer.
-    var _ = driver.cancel(name, "", "nothing");
   }
 
   /** Waits for a dead letter, and returns it to the queue. */
   void redrive() {
     RedriveRequest request = RedriveRequest.newBuilder().setDeadLetterQueue(name + ".dlq").build();
-    Conditions.await(
+    Attempts.until(
         "a dead letter",
+        ClientDriver.LIMIT,
         () ->
             join(suite.root(name).call(VezAdminGrpc.getRedriveMethod(), request)).getRedriven()
                 > 0);
@@ -216,7 +216,8 @@ final class ScenarioQueue {
 
   /** Waits until the only message of the queue meets a condition, which then keeps holding. */
   PeekedMessage await(Predicate<PeekedMessage> condition) {
-    Conditions.await(() -> peek().stream().anyMatch(condition));
+    Attempts.until(
+        "a message in " + name, ClientDriver.LIMIT, () -> peek().stream().anyMatch(condition));
     return peek().getFirst();
   }
 

@@ -1,33 +1,17 @@
 package dev.vez.systemtests.clients;
 
-import dev.vez.app.server.VezServer;
+import dev.vez.systemtests.harness.Broker;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Tag;
 
 /** Runs the scenarios with a standalone broker, including those that need no other setup. */
-@Tag("long")
+@Tag("ci")
 final class StandaloneClientsIT extends ClientScenarios {
 
-  private @Nullable VezServer broker;
-
   @Override
-  List<Language> languages() {
-    return List.of(Language.values());
-  }
-
-  @Override
-  List<Integer> startBrokers() {
-    broker = startBroker("broker");
-    return List.of(broker.port());
-  }
-
-  @Override
-  void stopBrokers() {
-    if (broker != null) {
-      broker.close();
-    }
+  List<Broker> startBrokers() {
+    return List.of(brokers.create().withTls().withApiKey().start());
   }
 
   @Nested

@@ -1,7 +1,7 @@
 package dev.vez.systemtests.crash;
 
-import dev.vez.systemtests.harness.BrokerProcess;
-import dev.vez.systemtests.harness.BrokerSpec;
+import dev.vez.systemtests.harness.Broker;
+import dev.vez.systemtests.harness.Brokers;
 import dev.vez.systemtests.harness.Clients;
 import dev.vez.systemtests.harness.Directory;
 import dev.vez.systemtests.harness.Drain;
@@ -22,7 +22,6 @@ import dev.vez.systemtests.harness.Workload;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.SplittableRandom;
 
 /**
@@ -43,7 +42,6 @@ final class CrashCampaign {
   private static final String COMPETING = "competing";
   private static final String ORDERED = "ordered";
   private static final Duration VISIBILITY = Duration.ofSeconds(3);
-  private static final Duration START_LIMIT = Duration.ofSeconds(60);
   private static final Duration DRAIN_LIMIT = Duration.ofSeconds(90);
   private static final int MESSAGES_PER_ROUND = 2_000;
   private static final int KEYS = 8;
@@ -56,23 +54,27 @@ final class CrashCampaign {
   private static final int JAVA_ROUND_MILLIS_MAX = 2_000;
 
   private final Path folder;
-  private final BrokerSpec spec;
+  private final Brokers brokers;
   private final SplittableRandom random;
   private final CrashFigures figures = new CrashFigures();
   private int javaRuns;
   private long startNanos = Duration.ofSeconds(1).toNanos();
 
-  CrashCampaign(Path folder, long seed) {
-    this.folder = folder;
+  CrashCampaign(Brokers brokers, long seed) {
+    this.brokers = brokers;
+    this.folder = brokers.folder();
     this.random = new SplittableRandom(seed);
-    this.spec =
-        BrokerSpec.in(folder)
-            .withJvmFlags("-Xmx256m", "-XX:+UseSerialGC")
-            .withSettings(
-                Map.of(
-                    "memory.store_bytes", "33554432",
-                    "memory.message_cache_bytes", "8388608",
-                    "memory.request_bytes", "16777216"));
+  }
+
+  /** Each process gets a new port, so that the address of a connection identifies it. */
+  private Broker prepare() {
+    return brokers
+        .at(folder.resolve("data"))
+        .asProcess("-XX:+UseSerialGC")
+        .with(
+            "memory.store_bytes=33554432",
+            "memory.message_cache_bytes=8388608",
+            "memory.request_bytes=16777216");
   }
 
   /** Statistics so far. */
@@ -82,12 +84,11 @@ final class CrashCampaign {
 
   /** Creates the queues in an empty data folder. */
   void begin() {
-    try (BrokerProcess broker = BrokerProcess.startServing(spec, START_LIMIT)) {
+    try (Broker broker = prepare().start()) {
       Queues.createForHeartbeat(broker);
       Queues.create(broker, COMPETING, VISIBILITY);
       Queues.create(broker, ORDERED, VISIBILITY);
-      broker.terminate();
-      broker.awaitExit(START_LIMIT);
+      broker.stop();
     }
   }
 
@@ -121,7 +122,7 @@ final class CrashCampaign {
       while (random.nextInt(4) == 0) {
         killWhileStarting(recorder);
       }
-      try (BrokerProcess broker = start(recorder, network)) {
+      try (Broker broker = start(recorder, network)) {
         if (round == 1) {
           workload.start();
         }
@@ -129,13 +130,13 @@ final class CrashCampaign {
         Elapse.of(Duration.ofMillis(random.nextInt(JAVA_ROUND_MILLIS_MAX)));
         kill(recorder, broker);
       }
-      network.detach(1); // Another test may take the port.
+      network.detach(1);
     }
-    try (BrokerProcess broker = start(recorder, network)) {
+    try (Broker broker = start(recorder, network)) {
       workload.drain(broker.address());
     }
     network.detach(1);
-    try (BrokerProcess broker = start(recorder, network)) {
+    try (Broker broker = start(recorder, network)) {
       workload.drainAgain(broker.address());
     }
   }
@@ -171,9 +172,9 @@ final class CrashCampaign {
     while (random.nextInt(4) == 0) {
       killWhileStarting(recorder);
     }
-    try (BrokerProcess broker = start(recorder);
+    try (Broker broker = start(recorder);
         Workload ordered = new Workload(recorder, directory, random.nextLong())) {
-      directory.publish(broker.endpoint());
+      directory.publish(broker.process().endpoint());
       if (consumesOrdered) {
         ordered.consume(ORDERED, Habits.DILIGENT);
       }
@@ -183,12 +184,12 @@ final class CrashCampaign {
     }
   }
 
-  private void kill(Recorder recorder, BrokerProcess broker) {
+  private void kill(Recorder recorder, Broker broker) {
     if (random.nextInt(5) == 0) {
-      broker.pause(Duration.ofMillis(random.nextInt(50, 400)));
+      broker.process().pause(Duration.ofMillis(random.nextInt(50, 400)));
     }
     broker.kill();
-    recorder.history().add(at -> new Event.ServerEnded(at, broker.number(), "killed"));
+    recorder.history().add(at -> new Event.ServerEnded(at, broker.process().number(), "killed"));
     figures.killed();
   }
 
@@ -203,39 +204,42 @@ final class CrashCampaign {
    * opened.
    */
   private void killWhileStarting(Recorder recorder) {
-    try (BrokerProcess broker = BrokerProcess.start(spec)) {
+    try (Broker broker = prepare().launch()) {
       Elapse.of(Duration.ofNanos(random.nextLong(startNanos * 5 / 4)));
       broker.kill();
-      recorder.history().add(at -> new Event.ServerEnded(at, broker.number(), "killed early"));
+      recorder
+          .history()
+          .add(at -> new Event.ServerEnded(at, broker.process().number(), "killed early"));
       figures.killedEarly();
     }
   }
 
-  private BrokerProcess start(Recorder recorder) {
-    BrokerProcess broker = BrokerProcess.startServing(spec, START_LIMIT);
-    recorder.history().add(at -> new Event.ServerServing(at, broker.number()));
-    startNanos = broker.servingAfter().toNanos();
-    figures.started(broker.servingAfter());
+  private Broker start(Recorder recorder) {
+    long begun = System.nanoTime();
+    Broker broker = prepare().start();
+    startNanos = System.nanoTime() - begun;
+    recorder.history().add(at -> new Event.ServerServing(at, broker.process().number()));
+    figures.started(Duration.ofNanos(startNanos));
     return broker;
   }
 
   /** Starts a process behind the address that the Java client knows. */
-  private BrokerProcess start(Recorder recorder, FaultyNetwork network) {
-    BrokerProcess broker = start(recorder);
-    network.attach(1, broker.address().port(), broker.address().port());
+  private Broker start(Recorder recorder, FaultyNetwork network) {
+    Broker broker = start(recorder);
+    network.attach(1, broker.port(), broker.port());
     return broker;
   }
 
   /** Drains the queues, restarts the broker, and checks that they are still empty and in order. */
   private void drain(Recorder recorder) {
     List<String> queues = List.of(COMPETING, ORDERED);
-    try (BrokerProcess broker = start(recorder)) {
-      Endpoint endpoint = broker.endpoint();
+    try (Broker broker = start(recorder)) {
+      Endpoint endpoint = broker.process().endpoint();
       Drain.empty(recorder, endpoint, queues, DRAIN_LIMIT);
       broker.kill();
     }
-    try (BrokerProcess broker = start(recorder)) {
-      Endpoint endpoint = broker.endpoint();
+    try (Broker broker = start(recorder)) {
+      Endpoint endpoint = broker.process().endpoint();
       // Returned messages are ahead of these.
       for (String queue : queues) {
         Queues.sendOneOfEach(recorder, endpoint, queue, KEYS);

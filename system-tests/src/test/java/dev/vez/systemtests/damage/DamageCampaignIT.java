@@ -1,13 +1,15 @@
 package dev.vez.systemtests.damage;
 
+import static dev.vez.systemtests.server.Answers.join;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
 import dev.vez.app.server.StartFailure;
-import dev.vez.app.server.TestConfig;
-import dev.vez.app.server.VezServer;
 import dev.vez.cli.Invocation;
-import dev.vez.client.BrokerAddress;
+import dev.vez.systemtests.harness.Broker;
+import dev.vez.systemtests.harness.Brokers;
+import dev.vez.systemtests.harness.ExpectErrors;
+import dev.vez.systemtests.harness.Folders;
 import dev.vez.systemtests.harness.TestClient;
 import java.nio.file.Path;
 import java.util.EnumMap;
@@ -17,6 +19,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -26,7 +29,6 @@ import org.junit.jupiter.params.provider.ValueSource;
  * store check} finds the damage, and the node refuses to start. Or the node serves everything.
  */
 @Timeout(1_200)
-@Tag("long")
 final class DamageCampaignIT {
 
   private enum Outcome {
@@ -34,22 +36,23 @@ final class DamageCampaignIT {
     REFUSES
   }
 
+  @RegisterExtension final Brokers brokers = new Brokers();
+
   @TempDir private Path folder;
   private KnownMessages known;
 
   @BeforeEach
   void fill() {
-    Path data = folder.resolve("data");
-    try (VezServer server = VezServer.start(TestConfig.with(data));
-        TestClient client = TestClient.of(new BrokerAddress("127.0.0.1", server.port()))) {
-      known = KnownMessages.fill(client);
-      DataFolders.copy(data, folder.resolve("killed"));
-    }
-    DataFolders.copy(data, folder.resolve("stopped"));
+    Broker broker = brokers.start();
+    known = KnownMessages.fill(broker.client());
+    DataFolders.copy(broker.dataFolder(), folder.resolve("killed"));
+    broker.stop();
+    DataFolders.copy(broker.dataFolder(), folder.resolve("stopped"));
   }
 
   @ParameterizedTest
   @ValueSource(strings = {"stopped", "killed"})
+  @Tag("ci")
   void shouldServeEverythingWithoutDamage(String end) {
     Path copy = folder.resolve("copy");
     DataFolders.copy(folder.resolve(end), copy);
@@ -58,12 +61,15 @@ final class DamageCampaignIT {
   }
 
   @Test
+  @Tag("ci")
+  @ExpectErrors({"has failed and rejects all writes", "The replica on this node has failed"})
   void shouldFindDamage() {
     assertThat(run(0, 24)).containsKeys(Outcome.REFUSES);
   }
 
   @Test
-  @Tag("soak")
+  @Tag("crashes")
+  @ExpectErrors({"has failed and rejects all writes", "The replica on this node has failed"})
   void shouldFindDamageForManySeeds() {
     assertThat(run(1_000, 200)).containsOnlyKeys(Outcome.values());
   }
@@ -80,7 +86,7 @@ final class DamageCampaignIT {
       } catch (RuntimeException | AssertionError e) {
         throw new AssertionError("seed " + seed + ": " + damage, e);
       }
-      DataFolders.delete(copy);
+      Folders.delete(copy);
     }
     System.out.println("Outcomes of damage: " + outcomes);
     return outcomes;
@@ -88,14 +94,11 @@ final class DamageCampaignIT {
 
   private Outcome outcome(Path copy) {
     Invocation check = Invocation.of("store", "check", "--data-dir", copy.toString());
-    try (VezServer server = VezServer.start(TestConfig.with(copy));
-        TestClient client = TestClient.of(new BrokerAddress("127.0.0.1", server.port()))) {
+    try (Broker broker = brokers.at(copy).start()) {
+      TestClient client = broker.client();
       assertThat(known.missing(client)).isEmpty();
       assertThat(check.code()).as(check.err()).isZero();
-      client
-          .enqueue("orders", Map.of("tenant", "new"), ByteString.EMPTY)
-          .toCompletableFuture()
-          .join();
+      join(client.enqueue("orders", Map.of("tenant", "new"), ByteString.EMPTY));
       return Outcome.SERVES_EVERYTHING;
     } catch (StartFailure refused) {
       assertThat(refused).hasMessageContaining("missing or damaged");

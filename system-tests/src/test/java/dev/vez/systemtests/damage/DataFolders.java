@@ -9,7 +9,7 @@ import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.List;
 
-/** Copies and deletes data folders. */
+/** Copies and damages data folders. */
 final class DataFolders {
 
   private DataFolders() {}
@@ -34,17 +34,6 @@ final class DataFolders {
   static List<Path> files(Path folder) {
     try (var paths = Files.walk(folder)) {
       return paths.filter(Files::isRegularFile).map(folder::relativize).sorted().toList();
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
-  }
-
-  /** Deletes a file, or a folder with its contents. */
-  static void delete(Path path) {
-    try (var paths = Files.walk(path)) {
-      for (Path each : paths.sorted(Comparator.reverseOrder()).toList()) {
-        Files.delete(each);
-      }
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

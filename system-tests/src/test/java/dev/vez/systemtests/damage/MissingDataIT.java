@@ -1,16 +1,15 @@
 package dev.vez.systemtests.damage;
 
+import static dev.vez.systemtests.server.Answers.join;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 import com.google.protobuf.ByteString;
-import dev.vez.app.config.Config;
 import dev.vez.app.server.StartFailure;
-import dev.vez.app.server.TestConfig;
-import dev.vez.app.server.VezServer;
-import dev.vez.app.tls.GeneratedSecret;
-import dev.vez.cli.demo.LoopbackPorts;
-import dev.vez.client.BrokerAddress;
+import dev.vez.systemtests.harness.Broker;
+import dev.vez.systemtests.harness.Brokers;
+import dev.vez.systemtests.harness.ExpectErrors;
+import dev.vez.systemtests.harness.Folders;
 import dev.vez.systemtests.harness.NewQueue;
 import dev.vez.systemtests.harness.TestClient;
 import java.io.IOException;
@@ -21,7 +20,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -30,42 +29,34 @@ import org.junit.jupiter.params.provider.ValueSource;
  * how to recover, and leaves the rest untouched.
  */
 @Timeout(180)
+@ExpectErrors("DamagedStoreException")
 final class MissingDataIT {
 
   private static final int MESSAGES = 20;
 
-  @TempDir private Path folder;
+  @RegisterExtension final Brokers brokers = new Brokers();
 
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
-  void shouldNotStartAStandaloneNode(boolean wasStopped) throws IOException {
-    List<String> settings = List.of();
-    Path saved = run(settings, wasStopped);
+  void shouldNotStartAStandaloneNode(boolean wasStopped) {
+    Broker broker = brokers.create();
+    Path saved = run(broker, wasStopped);
 
     List<String> missing = new ArrayList<>(List.of("groups", "groups/group-0", "groups/group-0/1"));
     missing.add("groups/group-0/1/synced");
     missing.add(find(saved, "groups/group-0/1", wasStopped ? ".sst" : ".log"));
     missing.add(find(saved, "groups/group-0/1", "CURRENT"));
     for (String each : missing) {
-      assertRefused(saved, each, settings, "empty data folder");
+      assertRefused(broker, saved, each, "empty data folder");
     }
   }
 
   @ParameterizedTest
   @ValueSource(strings = {"ratis", "jraft"})
-  @Tag("long")
+  @Tag("ci")
   void shouldNotStartANodeOfACluster(String library) throws IOException {
-    String address = "127.0.0.1:" + LoopbackPorts.free();
-    List<String> settings =
-        List.of(
-            "cluster.enabled=true",
-            "cluster.node_id=1",
-            "cluster.secret=" + GeneratedSecret.create(),
-            "cluster.consensus=" + library,
-            "cluster.advertise_client_addr=127.0.0.1:5555",
-            "cluster.advertise_addr=" + address,
-            "cluster.bind_addr=" + address);
-    Path saved = run(settings, false);
+    Broker broker = brokers.cluster(1).node(1).with("cluster.consensus=" + library);
+    Path saved = run(broker, false);
 
     List<String> missing = new ArrayList<>(List.of("groups", "groups/group-0", "consensus"));
     try (var groups = Files.list(saved.resolve("consensus"))) {
@@ -75,61 +66,48 @@ final class MissingDataIT {
     }
     missing.add(find(saved, "consensus", library.equals("ratis") ? "log_inprogress_0" : ".log"));
     for (String each : missing) {
-      assertRefused(saved, each, settings, "vez cluster remove 1");
+      assertRefused(broker, saved, each, "vez cluster remove 1");
     }
-    assertRefused(saved, "identity", settings, "identity");
+    assertRefused(broker, saved, "identity", "identity");
   }
 
   /** Starts a node, gives it messages, and returns a copy of its data folder. */
-  private Path run(List<String> settings, boolean isStopped) {
-    Path data = folder.resolve("data");
-    Path saved = folder.resolve("saved");
-    try (VezServer server = VezServer.start(config(data, settings));
-        TestClient client = TestClient.of(new BrokerAddress("127.0.0.1", server.port()))) {
-      client.createQueue(NewQueue.named("orders")).toCompletableFuture().join();
-      for (int i = 0; i < MESSAGES; i++) {
-        client.enqueue("orders", Map.of(), ByteString.EMPTY).toCompletableFuture().join();
-      }
-      if (!isStopped) {
-        DataFolders.copy(data, saved);
-      }
+  private Path run(Broker broker, boolean isStopped) {
+    TestClient client = broker.start().client();
+    join(client.createQueue(NewQueue.named("orders")));
+    for (int i = 0; i < MESSAGES; i++) {
+      join(client.enqueue("orders", Map.of(), ByteString.EMPTY));
     }
     if (isStopped) {
-      DataFolders.copy(data, saved);
+      broker.stop();
     }
-    assertServes(saved, settings);
+    Path saved = brokers.folder().resolve("saved");
+    DataFolders.copy(broker.dataFolder(), saved);
+
+    replaceData(broker, saved);
+    assertThat(join(broker.start().client().queueStats("orders")).getDepth()).isEqualTo(MESSAGES);
     return saved;
   }
 
-  private void assertServes(Path saved, List<String> settings) {
-    Path copy = folder.resolve("intact");
-    DataFolders.copy(saved, copy);
-    try (VezServer server = VezServer.start(config(copy, settings));
-        TestClient client = TestClient.of(new BrokerAddress("127.0.0.1", server.port()))) {
-      assertThat(client.queueStats("orders").toCompletableFuture().join().getDepth())
-          .isEqualTo(MESSAGES);
-    }
+  private static void replaceData(Broker broker, Path saved) {
+    broker.stop();
+    broker.wipe();
+    DataFolders.copy(saved, broker.dataFolder());
   }
 
-  private void assertRefused(Path saved, String missing, List<String> settings, String advice) {
-    Path copy = folder.resolve("copy");
-    DataFolders.copy(saved, copy);
-    DataFolders.delete(copy.resolve(missing));
+  private static void assertRefused(Broker broker, Path saved, String missing, String advice) {
+    replaceData(broker, saved);
+    Folders.delete(broker.dataFolder().resolve(missing));
 
     // The first attempt must not leave anything behind that makes the second one succeed.
     for (int attempt = 1; attempt <= 2; attempt++) {
-      assertThat(catchThrowable(() -> VezServer.start(config(copy, settings)).close()))
+      assertThat(catchThrowable(broker::start))
           .as("start %d without %s", attempt, missing)
           .isInstanceOf(StartFailure.class)
           .hasMessageContaining("missing")
           .hasMessageContaining(advice)
           .hasMessageContaining("docs/operations/recovery.md");
     }
-    DataFolders.delete(copy);
-  }
-
-  private static Config config(Path data, List<String> settings) {
-    return TestConfig.with(data, settings.toArray(String[]::new));
   }
 
   /** The largest file with this ending. */

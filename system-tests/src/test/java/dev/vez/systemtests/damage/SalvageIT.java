@@ -1,22 +1,18 @@
 package dev.vez.systemtests.damage;
 
+import static dev.vez.systemtests.server.Answers.join;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.tuple;
 
-import com.google.protobuf.ByteString;
 import dev.vez.app.server.StartFailure;
-import dev.vez.app.server.TestConfig;
-import dev.vez.app.server.VezServer;
 import dev.vez.cli.Invocation;
-import dev.vez.client.BrokerAddress;
 import dev.vez.client.CancelResult;
 import dev.vez.client.Counts;
 import dev.vez.client.Job;
 import dev.vez.client.JobHandler;
 import dev.vez.client.LaneLimits;
 import dev.vez.client.Message;
-import dev.vez.client.Producer;
 import dev.vez.client.Published;
 import dev.vez.client.Settings;
 import dev.vez.client.VezClient;
@@ -28,6 +24,10 @@ import dev.vez.protos.vez.v1.PurgeMessagesRequest;
 import dev.vez.protos.vez.v1.TenantStatus;
 import dev.vez.protos.vez.v1.VezAdminGrpc;
 import dev.vez.protos.vez.v1.WaitReason;
+import dev.vez.systemtests.harness.Broker;
+import dev.vez.systemtests.harness.Brokers;
+import dev.vez.systemtests.harness.ExpectErrors;
+import dev.vez.systemtests.harness.Folders;
 import dev.vez.systemtests.harness.TestClient;
 import java.io.IOException;
 import java.io.RandomAccessFile;
@@ -37,34 +37,44 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** {@code vez store}: checks a damaged data folder and saves what is left of it. */
 @Timeout(180)
-@Tag("long")
-@Tag("rotation-0")
+@Tag("ci")
+@ExpectErrors("DamagedStoreException")
 final class SalvageIT {
+
+  @RegisterExtension static final Brokers brokers = new Brokers();
+
+  private static Path filled;
+  private static KnownMessages known;
 
   @TempDir private Path folder;
   private Path data;
-  private KnownMessages known;
+
+  @BeforeAll
+  static void fill() {
+    try (Broker broker = brokers.start()) {
+      known = KnownMessages.fill(broker.client());
+      filled = broker.dataFolder();
+    }
+  }
 
   @BeforeEach
-  void fill() {
+  void copy() {
     data = folder.resolve("data");
-    try (VezServer server = VezServer.start(TestConfig.with(data));
-        TestClient client = TestClient.of(new BrokerAddress("127.0.0.1", server.port()))) {
-      known = KnownMessages.fill(client);
-    }
+    DataFolders.copy(filled, data);
   }
 
   @Test
@@ -78,26 +88,23 @@ final class SalvageIT {
 
   @Test
   void shouldKeepTheOrderOfLanes() {
-    try (VezServer server = VezServer.start(TestConfig.with(data));
-        TestClient client = TestClient.of(new BrokerAddress("127.0.0.1", server.port()));
-        Producer producer = client.producer()) {
-      client.vez().declareQueue("lanes");
-      for (String event : List.of("a1", "a2", "a3", "b1")) {
-        producer
-            .send(Message.of("lanes", ByteString.copyFromUtf8(event)).lane(event.substring(0, 1)))
-            .toCompletableFuture()
-            .join();
-      }
-    }
+    withBroker(
+        data,
+        client -> {
+          client.vez().declareQueue("lanes");
+          for (String event : List.of("a1", "a2", "a3", "b1")) {
+            client.vez().publish(Message.of("lanes", event).lane(event.substring(0, 1)));
+          }
+        });
 
     salvage();
 
-    try (VezServer server = VezServer.start(TestConfig.with(folder.resolve("new")));
-        TestClient client = TestClient.of(new BrokerAddress("127.0.0.1", server.port()))) {
-      assertThat(client.take("lanes", 4))
-          .extracting(Job::text)
-          .containsExactly("a1", "b1", "a2", "a3");
-    }
+    withBroker(
+        folder.resolve("new"),
+        client ->
+            assertThat(client.take("lanes", 4))
+                .extracting(Job::text)
+                .containsExactly("a1", "b1", "a2", "a3"));
   }
 
   @Test
@@ -291,21 +298,16 @@ final class SalvageIT {
         .getTenants(0);
   }
 
-  private static <T> T join(CompletionStage<T> stage) {
-    return stage.toCompletableFuture().join();
-  }
-
   private static void withBroker(Path dataFolder, Consumer<TestClient> action) {
-    try (VezServer server = VezServer.start(TestConfig.with(dataFolder));
-        TestClient client = TestClient.of(new BrokerAddress("127.0.0.1", server.port()))) {
-      action.accept(client);
+    try (Broker broker = brokers.at(dataFolder).start()) {
+      action.accept(broker.client());
     }
   }
 
   @Test
   void shouldSalvageTheRestIfTheFileWithMostPayloadsIsMissing() {
     List<Path> tables = tables();
-    DataFolders.delete(tables.getFirst());
+    Folders.delete(tables.getFirst());
     assertRefused(tables.getFirst());
 
     String output = salvage();
@@ -347,9 +349,8 @@ final class SalvageIT {
   @Test
   void shouldReportEntriesThatAreLostWithTheEndOfTheLog() throws IOException {
     Path killed = folder.resolve("killed");
-    try (VezServer server = VezServer.start(TestConfig.with(data));
-        TestClient client = TestClient.of(new BrokerAddress("127.0.0.1", server.port()))) {
-      client.setConfig("only", "in the log").toCompletableFuture().join();
+    try (Broker broker = brokers.at(data).start()) {
+      join(broker.client().setConfig("only", "in the log"));
       DataFolders.copy(data, killed);
     }
     data = killed;
@@ -371,7 +372,7 @@ final class SalvageIT {
     DataFolders.files(data).stream()
         .filter(file -> file.getFileName().toString().startsWith("MANIFEST-"))
         .map(data::resolve)
-        .forEach(DataFolders::delete);
+        .forEach(Folders::delete);
     Path salvaged = folder.resolve("new");
     Files.createDirectories(salvaged.resolve("lost+found"));
 
@@ -387,7 +388,7 @@ final class SalvageIT {
   private void assertRefused(Path table) {
     String name = table.getFileName().toString();
     assertThat(vez("check").err()).contains(name);
-    assertThatThrownBy(() -> VezServer.start(TestConfig.with(data)).close())
+    assertThatThrownBy(() -> brokers.at(data).start())
         .isInstanceOf(StartFailure.class)
         .hasMessageContaining(name)
         .hasMessageContaining("vez store salvage");
@@ -401,9 +402,8 @@ final class SalvageIT {
   }
 
   private List<String> missingIn(Path salvaged) {
-    try (VezServer server = VezServer.start(TestConfig.with(salvaged));
-        TestClient client = TestClient.of(new BrokerAddress("127.0.0.1", server.port()))) {
-      return known.missing(client);
+    try (Broker broker = brokers.at(salvaged).start()) {
+      return known.missing(broker.client());
     }
   }
 

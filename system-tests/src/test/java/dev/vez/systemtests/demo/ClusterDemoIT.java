@@ -25,9 +25,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-@Tag("cluster")
-@Timeout(180)
-@Tag("long")
+@Tag("clusters")
+@Timeout(300)
 final class ClusterDemoIT {
 
   @Test
@@ -50,7 +49,6 @@ final class ClusterDemoIT {
   }
 
   @Test
-  @Tag("rotation-2")
   void shouldFailOverTheQueuesOfAKilledNodeAndLoseNothing() {
     Invocation run = Invocation.of("demo", "--groups");
 
@@ -61,17 +59,8 @@ final class ClusterDemoIT {
         .endsWith("caught up in all groups.\nAccepted messages that were lost: 0\n");
   }
 
-  @Test
-  void shouldRefuseOtherNumbersOfNodes() {
-    Invocation run = Invocation.of("demo", "--nodes", "2");
-
-    assertThat(run.code()).isEqualTo(2);
-    assertThat(run.err()).contains("--nodes must be 1 or 3");
-  }
-
   /** Consumes a message with another client, so that no consumer of the demo receives it. */
   @Test
-  @Tag("soak")
   void shouldFailWhereSomethingIsLost() throws IOException {
     List<Path> before = DemoFolders.list();
     try (ExecutorService aside = Executors.newVirtualThreadPerTaskExecutor()) {

@@ -7,6 +7,7 @@ import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.logging.Level;
 import java.util.logging.Logger;
 import java.util.logging.SimpleFormatter;
 import java.util.logging.StreamHandler;
@@ -16,17 +17,18 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-@Timeout(120)
-@Tag("long")
+@Timeout(300)
 final class DemoIT {
 
   @Test
+  @Tag("ci")
   void shouldShowWhatTurnsDoAndCleanUp() {
     List<Path> before = DemoFolders.list();
 
     ByteArrayOutputStream warnings = new ByteArrayOutputStream();
     StreamHandler handler = new StreamHandler(warnings, new SimpleFormatter());
     Logger grpc = Logger.getLogger("io.grpc");
+    grpc.setLevel(Level.WARNING); // LoggedErrors resets it for each class.
     grpc.addHandler(handler);
 
     Invocation run = Invocation.of("demo", "--messages", "400");
@@ -55,10 +57,29 @@ final class DemoIT {
               assertThat(share(quiet, 6)).isZero();
             });
     assertThat(run.out()).containsPattern("last noisy message +done after \\d");
+    assertThat(fastShare(run, "fair by messages"))
+        .isLessThan(fastShare(run, "fair by time"))
+        .isLessThan(fastShare(run, "slow limited"));
+    assertThat(DemoFolders.list()).isEqualTo(before);
+  }
+
+  /** The share of the short jobs depends on how fast the broker delivers them. */
+  @Test
+  @Tag("timing")
+  void shouldShareWorkerTimeByEachRule() {
+    Invocation run = Invocation.of("demo", "--messages", "400");
+
     assertThat(fastShare(run, "fair by messages")).isLessThan(10);
     assertThat(fastShare(run, "fair by time")).isBetween(25, 75);
     assertThat(fastShare(run, "slow limited")).isGreaterThan(60);
-    assertThat(DemoFolders.list()).isEqualTo(before);
+  }
+
+  @Test
+  void shouldRefuseOtherNumbersOfNodes() {
+    Invocation run = Invocation.of("demo", "--nodes", "2");
+
+    assertThat(run.code()).isEqualTo(2);
+    assertThat(run.err()).contains("--nodes must be 1 or 3");
   }
 
   /** Returns the percentage of worker time for the tenant with short jobs. */

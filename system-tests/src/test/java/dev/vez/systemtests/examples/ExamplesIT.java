@@ -2,35 +2,21 @@ package dev.vez.systemtests.examples;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.vez.app.server.TestConfig;
-import dev.vez.app.server.VezServer;
-import dev.vez.app.tls.CertificateAuthority;
-import dev.vez.app.tls.Identity;
-import dev.vez.app.tls.PemFile;
 import dev.vez.cli.demo.LoopbackPorts;
-import dev.vez.client.BrokerAddress;
-import dev.vez.client.ClientOptions;
 import dev.vez.client.Job;
 import dev.vez.client.Message;
-import dev.vez.client.TlsOptions;
 import dev.vez.ports.runtime.Conditions;
-import dev.vez.protos.fila.v1.AckRequest;
-import dev.vez.protos.fila.v1.FilaServiceGrpc;
 import dev.vez.protos.fila.v1.GetStatsResponse;
 import dev.vez.protos.vez.v1.ListSharedLimitsRequest;
 import dev.vez.protos.vez.v1.VezAdminGrpc;
 import dev.vez.systemtests.examples.WebStub.Request;
+import dev.vez.systemtests.harness.Attempts;
+import dev.vez.systemtests.harness.Broker;
+import dev.vez.systemtests.harness.Brokers;
 import dev.vez.systemtests.harness.LinkProxy;
 import dev.vez.systemtests.harness.NewQueue;
 import dev.vez.systemtests.harness.Programs;
 import dev.vez.systemtests.harness.TestClient;
-import io.grpc.Grpc;
-import io.grpc.ManagedChannel;
-import io.grpc.Metadata;
-import io.grpc.Status;
-import io.grpc.StatusRuntimeException;
-import io.grpc.TlsChannelCredentials;
-import io.grpc.stub.MetadataUtils;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -41,18 +27,17 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Runs the programs in {@code examples} against a broker with TLS and API keys, and against a stub
  * for the web servers that they call. Needs the programs that {@code .ci/run install} installs.
  */
-@Tag("long")
 @Timeout(300)
 final class ExamplesIT {
 
@@ -61,7 +46,6 @@ final class ExamplesIT {
   private static final String PYTHON = "python3";
   private static final String PROTOS =
       Path.of("..", "protos", "src", "main", "protobuf").toAbsolutePath().normalize().toString();
-  private static final String API_KEY = "a-bootstrap-key-of-more-than-32-characters";
 
   /** More than the 4 MiB that gRPC accepts in other languages by default. */
   private static final String LARGE = "large" + " ".repeat(5_000_000);
@@ -69,50 +53,22 @@ final class ExamplesIT {
   /** How long a program may take to start and connect. */
   private static final Duration START = Duration.ofMinutes(1);
 
-  private final List<Process> workers = new ArrayList<>();
+  @RegisterExtension final Brokers brokers = new Brokers();
 
   @TempDir private Path folder;
-
-  @SuppressWarnings("NullAway.Init") // before each test
-  private VezServer server;
-
-  @SuppressWarnings("NullAway.Init")
+  private Broker broker;
   private TestClient client;
-
-  @SuppressWarnings("NullAway.Init")
   private WebStub web;
 
   @BeforeEach
   void start() throws IOException {
-    CertificateAuthority authority = CertificateAuthority.create("Example CA", Duration.ofDays(1));
-    Identity broker = authority.issueServer(List.of("localhost"), Duration.ofDays(1));
-    Path authorities = write("ca.pem", PemFile.of(authority.identity().certificate()));
-    server =
-        VezServer.start(
-            TestConfig.with(
-                folder.resolve("data"),
-                "tls.cert_file=" + write("broker.pem", PemFile.of(broker.certificate())),
-                "tls.key_file=" + write("broker.key", PemFile.of(broker.key())),
-                "server.max_message_bytes=" + 8 * 1024 * 1024,
-                "auth.bootstrap_apikey_file=" + write("api.key", API_KEY)));
-    client =
-        TestClient.of(
-            new BrokerAddress("localhost", server.port()).secured(),
-            ClientOptions.DEFAULT
-                .withTls(new TlsOptions(authorities, null, null))
-                .withApiKey(API_KEY));
-    web = new WebStub();
-  }
-
-  @AfterEach
-  void stop() {
-    workers.forEach(Process::destroyForcibly);
-    web.close();
-    client.close();
-    server.close();
+    broker = brokers.create().withTls().withApiKey().start("server.max_message_bytes=" + (8 << 20));
+    client = broker.client();
+    web = brokers.closeLater(new WebStub());
   }
 
   @Test
+  @Tag("ci")
   void shouldDeliverWebhooksWhileTheServerOfOneTenantHangs() throws Exception {
     Programs.assumeInstalled("go");
     copy(EXAMPLES.resolve("webhooks"), folder.resolve("examples/webhooks"));
@@ -165,6 +121,7 @@ final class ExamplesIT {
   }
 
   @Test
+  @Tag("ci")
   void shouldChargeTheEstimatedTokensAndThenTheUsedOnes() throws Exception {
     Programs.assumePythonModules("grpc", "aiohttp");
     Process worker = startWorker("summaries", PYTHON, EXAMPLES + "/llm/worker.py");
@@ -189,10 +146,9 @@ final class ExamplesIT {
    * stopped, it must finish its job and leave all other messages to the next worker at once.
    */
   @Test
+  @Tag("ci")
   void shouldPublishAndWorkWithPlainGrpc() throws IOException, InterruptedException {
-    Programs.assumeInstalled("npm");
-    copy(EXAMPLES.resolve("grpc"), folder);
-    run("npm", "install", "--ignore-scripts", "--no-audit", "--no-fund");
+    installGrpcExample();
     // Each job lasts until the test sends a line, so that the worker cannot run ahead of it.
     String worker = Files.readString(folder.resolve("worker.mjs"));
     String work = "sleep(500, null, { signal })";
@@ -202,15 +158,40 @@ final class ExamplesIT {
             "paced.mjs",
             worker.replace(work, "new Promise((go) => process.stdin.once('data', go))"));
     check(List.of("node", "producer.mjs"), List.of("node", paced.toString()));
-    checkPings(List.of("node", "worker.mjs"));
     checkForwarding(List.of("node", "forward.mjs"));
+  }
+
+  /** A worker that waits for messages must notice that its connection is dead, and open another. */
+  @Test
+  @Tag("clients")
+  void shouldReplaceADeadConnectionWithPlainGrpc() throws IOException, InterruptedException {
+    installGrpcExample();
+    client.createQueue(NewQueue.named("idle")).toCompletableFuture().join();
+    int port = LoopbackPorts.free();
+    try (LinkProxy firewall = LinkProxy.open(port, broker.port())) {
+      start(List.of("node", "worker.mjs", "idle"), "https://localhost:" + port);
+      Attempts.until(
+          "the worker to connect",
+          START,
+          () -> client.queueStats("idle").toCompletableFuture().join().getActiveConsumers() == 1);
+
+      firewall.forgetConnections();
+
+      Conditions.await(
+          "the worker to connect again", Duration.ofSeconds(90), firewall::isConnected);
+    }
+  }
+
+  private void installGrpcExample() throws IOException, InterruptedException {
+    Programs.assumeInstalled("npm");
+    copy(EXAMPLES.resolve("grpc"), folder);
+    run("npm", "install", "--ignore-scripts", "--no-audit", "--no-fund");
   }
 
   /** Starts a worker, and waits until it has declared its queue. */
   private Process startWorker(String queue, String... command) throws IOException {
-    Process worker = start(List.of(command), "https://localhost:" + server.port());
-    workers.add(worker);
-    Conditions.await(
+    Process worker = start(List.of(command), broker.url());
+    Attempts.until(
         "the queue " + queue,
         START,
         () ->
@@ -269,13 +250,15 @@ final class ExamplesIT {
         run(with(producer, "orders", "acme", "one", "two", "three").toArray(String[]::new));
     assertThat(sent).containsSubsequence("published one ", "published two ", "published three ");
 
-    Process working = start(with(worker, "orders"), "https://localhost:" + server.port());
+    Process working = start(with(worker, "orders"), broker.url());
     try (BufferedReader output = working.inputReader()) {
       List<String> lines = new ArrayList<>();
       for (String line = output.readLine(); line != null; line = output.readLine()) {
         lines.add(line.strip());
         if (line.equals("started one")) {
-          ack(sent.replaceFirst("(?s).*published one (\\S+).*", "$1"));
+          // Acks the message before its worker does.
+          String id = sent.replaceFirst("(?s).*published one (\\S+).*", "$1");
+          client.ack("orders", id).toCompletableFuture().join();
         } else if (line.equals("started two")) {
           working.toHandle().destroy();
         }
@@ -295,107 +278,49 @@ final class ExamplesIT {
               "finished one",
               "started two",
               "finished two");
-    } finally {
-      working.destroyForcibly();
     }
     GetStatsResponse stats = client.queueStats("orders").toCompletableFuture().join();
     assertThat(stats.getDepth()).isEqualTo(1);
     assertThat(stats.getInFlight()).isZero();
   }
 
-  /** A worker that waits for messages must notice that its connection is dead, and open another. */
-  private void checkPings(List<String> worker) throws IOException {
-    client.createQueue(NewQueue.named("idle")).toCompletableFuture().join();
-    int port = LoopbackPorts.free();
-    try (LinkProxy firewall = LinkProxy.open(port, server.port())) {
-      Process waiting = start(with(worker, "idle"), "https://localhost:" + port);
-      try {
-        Conditions.await(
-            () -> client.queueStats("idle").toCompletableFuture().join().getActiveConsumers() == 1);
-        firewall.forgetConnections();
-        Conditions.await(
-            "the worker to connect again", Duration.ofSeconds(90), firewall::isConnected);
-      } finally {
-        waiting.destroyForcibly();
-      }
-    }
-  }
-
   /** Moves the message that the worker has left to another broker. */
   private void checkForwarding(List<String> program) throws IOException {
-    try (VezServer other = VezServer.start(TestConfig.with(folder.resolve("other")));
-        TestClient target = TestClient.of(new BrokerAddress("localhost", other.port()))) {
-      target.createQueue(NewQueue.named("orders")).toCompletableFuture().join();
-      Process forwarding =
-          start(
-              with(program, "https://localhost:" + server.port(), "orders"),
-              "http://localhost:" + other.port());
-      try {
-        Conditions.await(() -> depth(client) == 0);
-      } finally {
-        forwarding.destroyForcibly();
-      }
-      assertThat(depth(target)).isEqualTo(1);
-    }
+    Broker other = brokers.start();
+    other.client().createQueue(NewQueue.named("orders")).toCompletableFuture().join();
+
+    start(with(program, broker.url(), "orders"), other.url());
+
+    Attempts.until("the message to be forwarded", START, () -> depth(client) == 0);
+    assertThat(depth(other.client())).isEqualTo(1);
   }
 
-  private static long depth(TestClient broker) {
-    return broker.queueStats("orders").toCompletableFuture().join().getDepth();
-  }
-
-  /** Acks a message before its worker does. */
-  private void ack(String messageId) throws IOException {
-    Metadata headers = new Metadata();
-    headers.put(
-        Metadata.Key.of("authorization", Metadata.ASCII_STRING_MARSHALLER), "Bearer " + API_KEY);
-    ManagedChannel channel =
-        Grpc.newChannelBuilderForAddress(
-                "localhost",
-                server.port(),
-                TlsChannelCredentials.newBuilder()
-                    .trustManager(folder.resolve("ca.pem").toFile())
-                    .build())
-            .intercept(MetadataUtils.newAttachHeadersInterceptor(headers))
-            .build();
-    try {
-      FilaServiceGrpc.newBlockingStub(channel)
-          .ack(AckRequest.newBuilder().setQueue("orders").setMessageId(messageId).build());
-    } catch (StatusRuntimeException e) {
-      // On a slow machine, the worker may be first.
-      assertThat(e.getStatus().getCode()).isEqualTo(Status.Code.NOT_FOUND);
-    } finally {
-      channel.shutdownNow();
-    }
+  private static long depth(TestClient client) {
+    return client.queueStats("orders").toCompletableFuture().join().getDepth();
   }
 
   private String run(String... command) throws IOException, InterruptedException {
-    Process process = start(List.of(command), "https://localhost:" + server.port());
+    Process process = start(List.of(command), broker.url());
     String output = String.join("\n", process.inputReader().lines().toList());
     assertThat(process.waitFor()).as(output).isZero();
     return output;
   }
 
-  private Process start(List<String> command, String broker) throws IOException {
+  /** Starts a program, which is killed after the test. */
+  private Process start(List<String> command, String address) throws IOException {
     ProcessBuilder builder =
         new ProcessBuilder(command).directory(folder.toFile()).redirectErrorStream(true);
-    builder
-        .environment()
-        .putAll(
-            Map.of(
-                "VEZ_ADDR",
-                broker,
-                "VEZ_TLS_CA_CERT",
-                folder.resolve("ca.pem").toString(),
-                "VEZ_API_KEY",
-                API_KEY,
-                "VEZ_PROTOS",
-                PROTOS,
-                "PYTHONPATH",
-                CLIENTS.resolve("python").toString(),
-                "PYTHONDONTWRITEBYTECODE",
-                "1"));
-    builder.environment().putAll(Map.of("LLM_URL", web.url(), "LLM_MODEL", "stub"));
-    return builder.start();
+    Map<String, String> environment = builder.environment();
+    environment.putAll(broker.clientVariables());
+    environment.put("VEZ_ADDR", address);
+    environment.put("VEZ_PROTOS", PROTOS);
+    environment.put("PYTHONPATH", CLIENTS.resolve("python").toString());
+    environment.put("PYTHONDONTWRITEBYTECODE", "1");
+    environment.put("LLM_URL", web.url());
+    environment.put("LLM_MODEL", "stub");
+    Process process = builder.start();
+    brokers.<AutoCloseable>closeLater(process::destroyForcibly);
+    return process;
   }
 
   private Path write(String name, String content) throws IOException {

@@ -52,11 +52,11 @@ final class WebStub implements AutoCloseable {
     return "http://127.0.0.1:" + server.getAddress().getPort();
   }
 
-  /** Waits up to 30 seconds for the next request. */
+  /** Waits up to a minute for the next request. */
   Request next() throws InterruptedException {
-    Request request = requests.poll(30, TimeUnit.SECONDS);
+    Request request = requests.poll(1, TimeUnit.MINUTES);
     if (request == null) {
-      throw new AssertionError("Expected a request within 30 seconds");
+      throw new AssertionError("Expected a request within a minute");
     }
     return request;
   }

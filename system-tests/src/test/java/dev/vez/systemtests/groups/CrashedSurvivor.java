@@ -7,7 +7,8 @@ import dev.vez.client.Message;
 import dev.vez.ports.runtime.Conditions;
 import dev.vez.protos.vez.v1.ClusterAdminGrpc;
 import dev.vez.protos.vez.v1.GetStatusRequest;
-import dev.vez.systemtests.harness.ClusterMember;
+import dev.vez.systemtests.harness.Broker;
+import dev.vez.systemtests.harness.Brokers;
 import dev.vez.systemtests.harness.NewQueue;
 import dev.vez.systemtests.harness.TestClient;
 import java.nio.file.Files;
@@ -23,8 +24,8 @@ final class CrashedSurvivor extends GroupScenario {
 
   private static final String QUEUE = "invoices";
 
-  CrashedSurvivor(String consensus) {
-    super("crashed-survivor", consensus, 4);
+  CrashedSurvivor(Brokers brokers, String consensus) {
+    super(brokers, consensus, 4);
   }
 
   @Override
@@ -36,29 +37,29 @@ final class CrashedSurvivor extends GroupScenario {
     List<Long> voters = ofDefault.getVotersList().stream().filter(node -> node != 1).toList();
     groups.create("billing", QUEUE, voters.get(0), voters.get(1), ofDefault.getLearners(0));
     groups.awaitWhole();
-    ClusterMember first = cluster.member(1);
-    ClusterMember survivor = cluster.member(Math.toIntExact(voters.get(0)));
-    ClusterMember voter = cluster.member(Math.toIntExact(voters.get(1)));
-    ClusterMember learner = cluster.member(Math.toIntExact(ofDefault.getLearners(0)));
+    Broker first = cluster.node(1);
+    Broker survivor = cluster.node(Math.toIntExact(voters.get(0)));
+    Broker voter = cluster.node(Math.toIntExact(voters.get(1)));
+    Broker learner = cluster.node(Math.toIntExact(ofDefault.getLearners(0)));
     TestClient client = root(survivor.node());
     join(client.createQueue(NewQueue.named(QUEUE)));
     client.vez().publish(Message.of(QUEUE, "before"));
 
-    List.of(first, voter, learner).forEach(ClusterMember::kill);
-    learner.start();
+    List.of(first, voter, learner).forEach(Broker::kill);
+    learner.launch();
     client.vez().publish(Message.of(QUEUE, "while default has no leader"));
 
-    List.of(survivor, learner).forEach(ClusterMember::kill);
-    List.of(first, survivor).forEach(ClusterMember::start);
-    List.of(first, survivor).forEach(each -> each.process().awaitPort(LIMIT));
+    List.of(survivor, learner).forEach(Broker::kill);
+    List.of(first, survivor).forEach(Broker::launch);
+    List.of(first, survivor).forEach(Broker::awaitServing);
     remove(learner.node());
     remove(voter.node());
-    vez("group delete billing --force --yes");
+    cluster.node(1).vez("group delete billing --force --yes");
     Conditions.await("node 1 to apply the deletion", () -> groups.list().isEmpty());
     salvage(survivor);
   }
 
-  private static void salvage(ClusterMember survivor) {
+  private static void salvage(Broker survivor) {
     Path data = survivor.dataFolder();
     Conditions.await(
         "the store to be set aside", () -> Files.exists(data.resolve("groups/set-aside/group-1")));

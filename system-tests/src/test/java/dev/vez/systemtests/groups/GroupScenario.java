@@ -1,21 +1,15 @@
 package dev.vez.systemtests.groups;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
 import com.google.protobuf.ByteString;
-import dev.vez.cli.Invocation;
 import dev.vez.client.ClientOptions;
 import dev.vez.protos.vez.v1.ClusterAdminGrpc;
 import dev.vez.protos.vez.v1.RemoveNodeRequest;
-import dev.vez.systemtests.harness.BrokerSpec;
-import dev.vez.systemtests.harness.ClusterMember;
+import dev.vez.systemtests.harness.Broker;
+import dev.vez.systemtests.harness.Brokers;
+import dev.vez.systemtests.harness.Cluster;
 import dev.vez.systemtests.harness.RaftGroups;
 import dev.vez.systemtests.harness.TestClient;
-import dev.vez.systemtests.harness.TestCluster;
-import dev.vez.systemtests.harness.WorkFolder;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
@@ -28,29 +22,23 @@ abstract class GroupScenario {
   /** Long, so that a busy machine causes no elections. */
   static final Duration ELECTION_TIMEOUT = Duration.ofSeconds(4);
 
-  private static final String ROOT = "a-bootstrap-key-of-more-than-32-characters";
-
-  final TestCluster cluster;
+  final Cluster cluster;
   final RaftGroups groups;
-  private final WorkFolder folder;
-  private final List<TestClient> clients = new ArrayList<>();
+  private final Brokers brokers;
 
-  GroupScenario(String name, String consensus, int nodes) {
-    folder = WorkFolder.named(name + "-" + consensus);
+  GroupScenario(Brokers brokers, String consensus, int nodes) {
+    this.brokers = brokers;
     cluster =
-        new TestCluster(
-            BrokerSpec.in(folder.path())
-                .withJvmFlags("-Xmx320m", "-XX:+UseSerialGC")
-                .withSettings(
-                    Map.ofEntries(
-                        Map.entry("auth.bootstrap_apikey", '"' + ROOT + '"'),
-                        Map.entry("cluster.consensus", '"' + consensus + '"'),
-                        Map.entry(
-                            "cluster.election_timeout_ms",
-                            Long.toString(ELECTION_TIMEOUT.toMillis())),
-                        Map.entry("cluster.snapshot_log_bytes", "4194304"),
-                        Map.entry("groups.max", "8"))),
-            nodes);
+        brokers
+            .cluster(nodes)
+            .asProcesses("-Xmx320m", "-XX:+UseSerialGC")
+            .withFaultyNetwork()
+            .each(Broker::withApiKey)
+            .with(
+                "cluster.consensus=" + consensus,
+                "cluster.election_timeout_ms=" + ELECTION_TIMEOUT.toMillis(),
+                "cluster.snapshot_log_bytes=4194304",
+                "groups.max=8");
     groups = new RaftGroups(cluster);
   }
 
@@ -59,24 +47,14 @@ abstract class GroupScenario {
 
   /** Starts the cluster, plays the scenario, and checks that all replicas agree. */
   final void run() {
-    try (folder;
-        cluster) {
-      try {
-        start(cluster.members());
-        play();
-        groups.awaitAgreement();
-        folder.passed();
-      } finally {
-        clients.forEach(TestClient::close);
-      }
-    }
+    recover();
+    play();
+    groups.awaitAgreement();
   }
 
-  /** Starts nodes, and waits until the cluster has recovered. */
-  final void start(List<ClusterMember> members) {
-    members.forEach(ClusterMember::start);
-    members.forEach(member -> member.awaitServing(LIMIT));
-    cluster.awaitWhole(LIMIT);
+  /** Starts the nodes that are down, and waits until all groups are whole. */
+  final void recover() {
+    cluster.start();
     groups.awaitWhole();
   }
 
@@ -90,29 +68,14 @@ abstract class GroupScenario {
 
   /** Returns a client of one node that may do everything. */
   final TestClient root(int node) {
-    return client(node, ROOT);
+    return client(node, Broker.ROOT_KEY);
   }
 
   final TestClient client(int node, String key) {
-    TestClient client =
+    return brokers.closeLater(
         TestClient.of(
-            cluster.member(node).process().address(),
-            ClientOptions.DEFAULT.withApiKey(key).withTimeout(LIMIT));
-    clients.add(client);
-    return client;
-  }
-
-  /** Runs the command line against node 1, and expects it to succeed. */
-  final void vez(String arguments) {
-    Invocation result =
-        Invocation.in(
-            Map.of(
-                "VEZ_API_KEY",
-                ROOT,
-                "VEZ_ADDR",
-                "127.0.0.1:" + cluster.member(1).process().address().port()),
-            arguments.split(" ", -1));
-    assertThat(result.code()).as("vez %s: %s", arguments, result).isZero();
+            cluster.node(node).address(),
+            ClientOptions.DEFAULT.withApiKey(key).withTimeout(LIMIT)));
   }
 
   /** Enqueues a message with {@code fila.v1}, without retries, and returns its ID. */

@@ -11,7 +11,8 @@ import dev.vez.client.ProducerOptions;
 import dev.vez.client.VezException;
 import dev.vez.systemtests.harness.ApiKeys;
 import dev.vez.systemtests.harness.Attempts;
-import dev.vez.systemtests.harness.ClusterMember;
+import dev.vez.systemtests.harness.Broker;
+import dev.vez.systemtests.harness.Brokers;
 import dev.vez.systemtests.harness.Drain;
 import dev.vez.systemtests.harness.FaultyNetwork;
 import dev.vez.systemtests.harness.NewQueue;
@@ -24,8 +25,8 @@ import java.util.List;
  */
 final class LostMajority extends GroupScenario {
 
-  LostMajority(String consensus) {
-    super("lost-majority", consensus, 6);
+  LostMajority(Brokers brokers, String consensus) {
+    super(brokers, consensus, 6);
   }
 
   @Override
@@ -44,8 +45,8 @@ final class LostMajority extends GroupScenario {
       enqueue(app, queue);
     }
 
-    List<ClusterMember> victims = List.of(cluster.member(5), cluster.member(6));
-    victims.forEach(ClusterMember::kill);
+    List<Broker> victims = List.of(cluster.node(5), cluster.node(6));
+    victims.forEach(Broker::kill);
     var stuck = producer.send(Message.of("c", "during"));
     join(producer.send(Message.of("a", "during")));
     join(producer.send(Message.of("b", "during")));
@@ -58,7 +59,7 @@ final class LostMajority extends GroupScenario {
     assertRevoked(app, "a");
     assertRevoked(app, "b");
 
-    start(victims);
+    recover();
     join(stuck);
     assertRevoked(app, "c");
     for (String queue : List.of("a", "b", "c")) {

@@ -5,7 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.vez.client.Job;
 import dev.vez.client.Message;
 import dev.vez.ports.runtime.Conditions;
-import dev.vez.systemtests.harness.ClusterMember;
+import dev.vez.systemtests.harness.Broker;
+import dev.vez.systemtests.harness.Brokers;
 import dev.vez.systemtests.harness.Drain;
 import dev.vez.systemtests.harness.Elapse;
 import dev.vez.systemtests.harness.NewQueue;
@@ -28,13 +29,13 @@ final class MovingReplicas extends GroupScenario {
   private final List<String> accepted = new ArrayList<>();
   private volatile boolean isDone;
 
-  MovingReplicas(String consensus) {
-    super("moving-replicas", consensus, 4);
+  MovingReplicas(Brokers brokers, String consensus) {
+    super(brokers, consensus, 4);
   }
 
   @Override
   void play() {
-    vez("group create billing --queues invoices --nodes 1,2,3");
+    cluster.node(1).vez("group create billing --queues invoices --nodes 1,2,3");
     TestClient client = root(1);
     join(client.createQueue(NewQueue.named(QUEUE)));
     // Enough to truncate the log, so that new replicas need a snapshot.
@@ -66,25 +67,24 @@ final class MovingReplicas extends GroupScenario {
   }
 
   private void moveAwayAndBack() {
-    Path store = storeOf(cluster.member(1));
+    Path store = storeOf(cluster.node(1));
     assertThat(store).exists();
-    vez("group move billing --nodes 4,2,3");
+    cluster.node(1).vez("group move billing --nodes 4,2,3");
     awaitVoters(2L, 3L, 4L);
     Conditions.await("node 1 to delete its replica", () -> !Files.exists(store));
-    assertThat(cluster.member(4).process().output())
-        .contains("Installed a snapshot from the leader");
+    assertThat(cluster.node(4).process().output()).contains("Installed a snapshot from the leader");
 
-    vez("group move billing --nodes 1,3,4");
+    cluster.node(1).vez("group move billing --nodes 1,3,4");
     awaitVoters(1L, 3L, 4L);
   }
 
   private void replaceAndRemove() {
-    ClusterMember replaced = cluster.member(4);
+    Broker replaced = cluster.node(4);
     replaced.kill();
     replaced.wipe();
     remove(4);
     awaitVoters(1L, 2L, 3L);
-    start(List.of(replaced));
+    recover();
 
     // Node 3 is a founder, and keeps running.
     remove(3);
@@ -92,7 +92,7 @@ final class MovingReplicas extends GroupScenario {
   }
 
   private void rebuildWithoutItsStore() {
-    ClusterMember damaged = cluster.member(2);
+    Broker damaged = cluster.node(2);
     Path store = storeOf(damaged);
     damaged.kill();
     assertThat(store.toFile().renameTo(damaged.dataFolder().resolveSibling("lost").toFile()))
@@ -100,12 +100,11 @@ final class MovingReplicas extends GroupScenario {
 
     damaged.start();
 
-    damaged.awaitServing(LIMIT);
     awaitVoters(1L, 2L, 4L);
     assertThat(damaged.dataFolder().resolve("damaged-1")).isDirectory();
   }
 
-  private Path storeOf(ClusterMember member) {
+  private Path storeOf(Broker member) {
     return member.dataFolder().resolve("groups/group-" + groups.get("billing").getNumber());
   }
 

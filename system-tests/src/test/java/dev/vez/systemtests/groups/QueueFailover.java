@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.vez.client.Consumer;
 import dev.vez.ports.runtime.Conditions;
 import dev.vez.systemtests.harness.Answer;
+import dev.vez.systemtests.harness.Brokers;
 import dev.vez.systemtests.harness.NewQueue;
 import dev.vez.systemtests.harness.TestClient;
 import java.time.Duration;
@@ -26,8 +27,8 @@ final class QueueFailover extends GroupScenario {
   private final Set<String> accepted = new HashSet<>();
   private final Set<String> received = ConcurrentHashMap.newKeySet();
 
-  QueueFailover(String consensus, Duration failoverMax) {
-    super("queue-failover", consensus, 3);
+  QueueFailover(Brokers brokers, String consensus, Duration failoverMax) {
+    super(brokers, consensus, 3);
     this.failoverMax = failoverMax;
   }
 
@@ -49,7 +50,7 @@ final class QueueFailover extends GroupScenario {
     List<Long> terms = terms(others);
     enqueueToAll(client);
 
-    cluster.member(victim).kill();
+    cluster.node(victim).kill();
     long start = System.nanoTime();
     affected.forEach(queue -> Conditions.await("a new leader", () -> accepts(client, queue)));
     Duration failover = Duration.ofNanos(System.nanoTime() - start);
@@ -59,7 +60,7 @@ final class QueueFailover extends GroupScenario {
     enqueueToAll(client);
     affected.forEach(queue -> consume(client, queue));
     Conditions.await("all messages", () -> received.containsAll(accepted));
-    start(List.of(cluster.member(victim)));
+    recover();
     assertThat(streams).noneMatch(stream -> stream.ended().toCompletableFuture().isDone());
     assertThat(terms(others)).isEqualTo(terms);
   }

@@ -41,6 +41,7 @@ public final class AlertRules {
   private final URI page;
   private final Path file;
   private final Duration interval;
+  private final BigDecimal speed;
   private final Set<String> metrics;
   private final Map<String, List<String>> series = new TreeMap<>();
   private int scrapes;
@@ -49,8 +50,10 @@ public final class AlertRules {
    * @param metricsPort value of {@code http.listen_addr} on this machine
    * @param folder for a temporary file
    * @param interval time between two calls of {@link #scrape}, as the rules see it
+   * @param speed how much faster than real time the time of the rules passes, which scales all ages
    */
-  public AlertRules(int metricsPort, Path folder, Duration interval) {
+  public AlertRules(int metricsPort, Path folder, Duration interval, int speed) {
+    this.speed = BigDecimal.valueOf(speed);
     this.page = URI.create("http://127.0.0.1:" + metricsPort + "/metrics");
     this.file = folder.resolve("recorded-metrics.yaml");
     this.interval = interval;
@@ -71,7 +74,9 @@ public final class AlertRules {
       if (metrics.contains(sample.group(1))) {
         values.put(
             "%s{job=\"vez\",instance=\"broker\",%s}".formatted(sample.group(1), sample.group(2)),
-            new BigDecimal(sample.group(3)).toPlainString());
+            new BigDecimal(sample.group(3))
+                .multiply(sample.group(1).endsWith("_age_seconds") ? speed : BigDecimal.ONE)
+                .toPlainString());
       }
     }
     values.keySet().stream()

@@ -3,7 +3,6 @@ package dev.vez.systemtests.harness;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
-import dev.vez.client.BrokerAddress;
 import dev.vez.client.ClientOptions;
 import dev.vez.client.Consumer;
 import dev.vez.ports.runtime.Conditions;
@@ -24,20 +23,20 @@ import org.jspecify.annotations.Nullable;
  * enqueues a small message, consumes it and acks it, over and over, and records the longest time
  * that it waited for a response or a delivery.
  *
- * <p>Start it before the attack and call {@link #assertServed} after it:
+ * <p>Start it before the attack, and call {@link #assertWorking} or {@link #assertServed} after it:
  *
  * <pre>{@code
- * try (Bystander bystander = Bystander.start(broker.address())) {
+ * try (Bystander bystander = Bystander.start(broker)) {
  *   attack();
- *   bystander.assertServed();
+ *   bystander.assertWorking();
  * }
  * }</pre>
  */
 public final class Bystander implements AutoCloseable {
 
   /**
-   * A client that has to wait longer is locked out. Attacks and other tests keep the same CPUs and
-   * disk busy, so single responses may take seconds even if the broker treats everybody fairly.
+   * A client that has to wait longer is locked out. Attacks keep the same CPUs and disk busy, so
+   * single responses may take seconds even if the broker treats everybody fairly.
    */
   public static final Duration RESPONSE_TIME_MAX = Duration.ofSeconds(5);
 
@@ -48,7 +47,7 @@ public final class Bystander implements AutoCloseable {
   private static final Duration PAUSE = Duration.ofMillis(10);
 
   private final TestClient client;
-  private final String queue;
+  private final String queue = Brokers.newQueue();
   private final BlockingQueue<String> delivered = new LinkedBlockingQueue<>();
   private final Consumer consumer;
   private final Thread thread;
@@ -60,9 +59,8 @@ public final class Bystander implements AutoCloseable {
   private volatile long waitingSince = System.nanoTime();
   private volatile @Nullable Exception failure;
 
-  private Bystander(TestClient client, String queue) {
+  private Bystander(TestClient client) {
     this.client = client;
-    this.queue = queue;
     client.createQueue(NewQueue.named(queue)).toCompletableFuture().join();
     this.consumer =
         client.consume(
@@ -72,18 +70,14 @@ public final class Bystander implements AutoCloseable {
   }
 
   /** Starts a client of its own. Returns after its first message, so that it is connected. */
-  public static Bystander start(BrokerAddress address) {
-    return start(address, "bystander");
+  public static Bystander start(Broker broker) {
+    return start(broker, broker.options());
   }
 
-  /** Likewise, on a queue of this name, which must not exist: for a second one. */
-  public static Bystander start(BrokerAddress address, String queue) {
-    return start(address, queue, ClientOptions.DEFAULT);
-  }
-
-  /** Likewise, with an API key or TLS. */
-  public static Bystander start(BrokerAddress address, String queue, ClientOptions options) {
-    Bystander bystander = new Bystander(TestClient.of(address, options), queue);
+  /** Likewise, with other options, such as an API key of its own. */
+  public static Bystander start(Broker broker, ClientOptions options) {
+    Bystander bystander =
+        new Bystander(TestClient.of(broker.address(), options.withTimeout(GIVE_UP)));
     bystander.thread.start();
     bystander.awaitRounds(1);
     bystander.slowestNanos = 0;
@@ -107,9 +101,8 @@ public final class Bystander implements AutoCloseable {
   }
 
   /**
-   * Fails the test if a call failed or took too long, or if more than a few took longer than a
-   * second. Processes a few more messages first, so that a broker that has just stopped responding
-   * is noticed, or one that became slow for everybody.
+   * Like {@link #assertWorking}, but also fails if a call took too long, or if more than a few took
+   * longer than a second. Only for tests that are tagged {@code timing}.
    */
   public void assertServed() {
     assertWorking();
@@ -121,7 +114,10 @@ public final class Bystander implements AutoCloseable {
         .isLessThan(RESPONSE_TIME_MAX);
   }
 
-  /** Likewise, but accepts any response time: for tests that overload the machine itself. */
+  /**
+   * Fails the test if a call has failed. Processes a few more messages first, to notice a broker
+   * that has just stopped responding.
+   */
   public void assertWorking() {
     awaitRounds(5);
     assertThat(failure).as("what the well-behaved client failed with").isNull();

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
-@Tag("soak")
+@Tag("crashes")
 @EnabledOnOs(OS.LINUX)
 final class LoopDiskIT {
 

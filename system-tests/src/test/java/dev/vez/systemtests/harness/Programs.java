@@ -134,30 +134,14 @@ public final class Programs {
     return command;
   }
 
-  /** Returns the command for a broker process. */
-  static List<String> server(BrokerSpec spec, Path config) {
-    List<String> flags = new ArrayList<>();
-    flags.add("-XX:+ExitOnOutOfMemoryError");
+  /** Returns the mutable command line of a broker process. */
+  static List<String> server(Release release, List<String> jvmFlags, Path dataFolder) {
+    List<String> flags = new ArrayList<>(List.of("-XX:+ExitOnOutOfMemoryError"));
     flags.add("-XX:+ExplicitGCInvokesConcurrent");
-    flags.add("-XX:ErrorFile=" + spec.folder().resolve("hs_err_%p.txt"));
-    flags.addAll(spec.jvmFlags());
-    List<String> command = vez(spec.release(), flags);
-    command.add("server");
-    command.add("--config");
-    command.add(config.toString());
-    command.add("--data-dir");
-    command.add(spec.dataFolder().toString());
-    command.addAll(spec.options());
+    flags.addAll(jvmFlags);
+    List<String> command = vez(release, flags);
+    command.addAll(List.of("server", "--data-dir", dataFolder.toString()));
     return command;
-  }
-
-  /** Writes a configuration file. */
-  static String toml(Map<String, String> settings) {
-    StringBuilder text = new StringBuilder();
-    settings.entrySet().stream()
-        .sorted(Map.Entry.comparingByKey())
-        .forEach(e -> text.append(e.getKey()).append(" = ").append(e.getValue()).append('\n'));
-    return text.toString();
   }
 
   /** Runs a program and returns its output. Throws an exception if the program fails. */

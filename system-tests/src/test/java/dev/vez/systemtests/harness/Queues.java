@@ -1,26 +1,39 @@
 package dev.vez.systemtests.harness;
 
+import dev.vez.protos.vez.v1.DeleteQueueRequest;
+import dev.vez.protos.vez.v1.ListQueuesRequest;
+import dev.vez.protos.vez.v1.QueueInfo;
 import dev.vez.systemtests.harness.ProducerSpec.Sizes;
 import java.time.Duration;
 
-/** Creates the queues of the tests. */
+/** Creates and deletes the queues of the tests. */
 public final class Queues {
 
   private Queues() {}
 
   /** Creates a queue whose messages name their tenant in a header. */
-  public static void create(BrokerProcess broker, String queue, Duration visibility) {
-    try (TestClient client = TestClient.of(broker.address())) {
-      var _ =
-          client.createQueue(RecordingClient.queue(queue, visibility)).toCompletableFuture().join();
-    }
+  public static void create(Broker broker, String queue, Duration visibility) {
+    var _ =
+        broker
+            .client()
+            .createQueue(RecordingClient.queue(queue, visibility))
+            .toCompletableFuture()
+            .join();
   }
 
   /** Creates the queue of the {@link Heartbeat}. */
-  public static void createForHeartbeat(BrokerProcess broker) {
-    try (TestClient client = TestClient.of(broker.address())) {
-      var _ = client.createQueue(NewQueue.named(Heartbeat.QUEUE)).toCompletableFuture().join();
-    }
+  public static void createForHeartbeat(Broker broker) {
+    var _ =
+        broker.client().createQueue(NewQueue.named(Heartbeat.QUEUE)).toCompletableFuture().join();
+  }
+
+  /** Deletes all queues, so that the next test can use the same broker and the same names. */
+  public static void deleteAll(Broker broker) {
+    var admin = broker.client().vez().admin();
+    admin.listQueues(ListQueuesRequest.getDefaultInstance()).getQueuesList().stream()
+        .map(QueueInfo::getName)
+        .filter(name -> !name.endsWith(".dlq"))
+        .forEach(name -> admin.deleteQueue(DeleteQueueRequest.newBuilder().setQueue(name).build()));
   }
 
   /** Records the creation of a queue in a history. */

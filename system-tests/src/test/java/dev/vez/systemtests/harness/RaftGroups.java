@@ -13,7 +13,7 @@ import java.util.concurrent.CompletionException;
 import java.util.function.Predicate;
 
 /** Administers and observes the named Raft groups of a cluster, through its first running node. */
-public record RaftGroups(TestCluster cluster) {
+public record RaftGroups(Cluster cluster) {
 
   private static final Duration LIMIT = Duration.ofMinutes(2);
 
@@ -71,7 +71,7 @@ public record RaftGroups(TestCluster cluster) {
   public void awaitAgreement() {
     awaitAll(
         "the replicas to agree",
-        group -> TestCluster.agree(group.getRaft().getReplicasList(), group.getNodesCount()));
+        group -> Cluster.agree(group.getRaft().getReplicasList(), group.getNodesCount()));
   }
 
   private void awaitAll(String what, Predicate<GroupInfo> wanted) {
@@ -87,11 +87,10 @@ public record RaftGroups(TestCluster cluster) {
 
   /** Makes an idempotent call, and repeats it while the cluster or a node is unavailable. */
   public <Q, R> R call(MethodDescriptor<Q, R> method, Q request) {
-    BrokerProcess process =
-        cluster.members().stream().filter(ClusterMember::isUp).findFirst().orElseThrow().process();
+    Broker node = cluster.nodes().stream().filter(Broker::isUp).findFirst().orElseThrow();
     long start = System.nanoTime();
     while (true) {
-      try (TestClient client = TestClient.of(process.address(), process.probe())) {
+      try (TestClient client = TestClient.of(node.address(), node.options())) {
         return client.call(method, request, LIMIT).toCompletableFuture().join();
       } catch (CompletionException failure) {
         Answer answer = Answer.of(failure);

@@ -1,6 +1,6 @@
 /**
- * A test harness for real processes, inspired by Jepsen. {@link
- * dev.vez.systemtests.harness.BrokerProcess} runs and kills a broker. {@link
+ * The fixture of the system tests, and a test harness inspired by Jepsen. {@link
+ * dev.vez.systemtests.harness.Brokers} runs brokers and clusters. {@link
  * dev.vez.systemtests.harness.Workload} generates load and records all calls and deliveries in a
  * {@link dev.vez.systemtests.harness.History}. Afterwards, {@link
  * dev.vez.systemtests.harness.Checker}s check the history. The harness does not look inside the

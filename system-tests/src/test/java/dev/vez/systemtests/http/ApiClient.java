@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
+import dev.vez.systemtests.harness.Broker;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -23,15 +24,19 @@ final class ApiClient implements AutoCloseable {
   static final String SETTLE = "vez.v1.VezService/SettleMessages";
 
   private final HttpClient http = HttpClient.newHttpClient();
-  private final int port;
+  private final Broker broker;
   private final String[] headers;
 
   /**
    * @param headers names and values for every request
    */
-  ApiClient(int port, String... headers) {
-    this.port = port;
+  ApiClient(Broker broker, String... headers) {
+    this.broker = broker;
     this.headers = headers;
+  }
+
+  static ApiClient withKey(Broker broker, String apiKey) {
+    return new ApiClient(broker, "Authorization", "Bearer " + apiKey);
   }
 
   /**
@@ -91,7 +96,7 @@ final class ApiClient implements AutoCloseable {
   }
 
   private URI uri(String path) {
-    return URI.create("http://127.0.0.1:" + port + path);
+    return URI.create(broker.httpUrl() + path);
   }
 
   /** Creates an API key with one permission, and returns its token. */

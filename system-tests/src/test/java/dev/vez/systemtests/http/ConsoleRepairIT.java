@@ -4,19 +4,19 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.gson.JsonArray;
 import com.google.gson.JsonElement;
-import dev.vez.app.server.TestConfig;
-import dev.vez.app.server.VezServer;
+import dev.vez.systemtests.harness.Broker;
+import dev.vez.systemtests.harness.Brokers;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
-import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.io.TempDirDeletionStrategy.IgnoreFailures;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -28,28 +28,27 @@ import org.junit.jupiter.params.provider.CsvSource;
  * the pages.
  */
 @Timeout(240)
-@Tag("long")
-@Tag("rotation-3")
+@Tag("extended")
 final class ConsoleRepairIT {
   private static final String LATER = "'retryAfter': {'delayMs': 3600000}";
   private static final String ACME = "'tenant': 'acme'";
 
-  @TempDir private static Path folder;
+  @RegisterExtension static final Brokers BROKERS = new Brokers();
 
   /** Processes of Chromium may still write here when the browser has ended. */
   @TempDir(deletionStrategy = IgnoreFailures.class)
   private static Path profile;
 
-  @AutoClose private static Browser browser;
-  @AutoClose private static VezServer server;
-  @AutoClose private static ApiClient api;
+  private static Browser browser;
+  private static Broker broker;
+  private static ApiClient api;
 
   /** Opens the batches, and then restarts the broker as if two hours had passed. */
   @BeforeAll
   static void stageBatches() throws IOException, InterruptedException {
-    browser = new Browser(profile);
-    server = start();
-    api = new ApiClient(server.httpPort());
+    broker = BROKERS.create().withHttp().start("console.actions=true");
+    api = BROKERS.closeLater(new ApiClient(broker));
+    browser = BROKERS.closeLater(new Browser(profile));
     openBatch("abandoned");
     declare("gone", "");
     publish("gone", 1, openBatch("orphaned"));
@@ -70,16 +69,10 @@ final class ConsoleRepairIT {
         "{'queue': 'healthy-skip', 'tenant': 'acme', 'uniqueKey': 'sync',"
             + " 'action': 'SCHEDULE_ACTION_RUN_NOW'}");
     api.nackNext("healthy-skip", "'snooze': {'delayMs': 36000000}");
-    api.close();
-    server.close();
-    Files.writeString(folder.resolve("clock-offset"), "-" + Duration.ofHours(2).toMillis());
-    server = start();
-    api = new ApiClient(server.httpPort());
-  }
-
-  private static VezServer start() {
-    return VezServer.start(
-        TestConfig.with(folder, "http.listen_addr=127.0.0.1:0", "console.actions=true"));
+    broker.stop();
+    Files.writeString(
+        broker.dataFolder().resolve("clock-offset"), "-" + Duration.ofHours(2).toMillis());
+    broker.start();
   }
 
   @Test
@@ -223,7 +216,7 @@ final class ConsoleRepairIT {
   }
 
   private static void open(String page) {
-    browser.open("http://localhost:" + server.httpPort() + "/#/" + page);
+    browser.open("http://localhost:" + broker.httpPort() + "/#/" + page);
   }
 
   private static void awaitOverview(String queue, String text) {

@@ -2,11 +2,12 @@ package dev.vez.systemtests.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.vez.app.server.TestConfig;
-import dev.vez.app.server.VezServer;
 import dev.vez.protos.vez.v1.ClusterAdminGrpc;
 import dev.vez.protos.vez.v1.VezAdminGrpc;
 import dev.vez.protos.vez.v1.VezServiceGrpc;
+import dev.vez.systemtests.harness.Broker;
+import dev.vez.systemtests.harness.Brokers;
+import dev.vez.systemtests.harness.Programs;
 import io.grpc.MethodDescriptor;
 import io.grpc.MethodDescriptor.MethodType;
 import java.io.IOException;
@@ -20,9 +21,10 @@ import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.assertj.core.api.SoftAssertions;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
 /**
  * Runs the {@code curl} commands of docs/reference/http.md in their order, with a real broker.
@@ -50,38 +52,36 @@ final class DocumentedRequestsIT {
   private static final Pattern MILLIS =
       Pattern.compile("(?<=\"(leaseMs|deadlineMs|firstDeliveryMs)\":\")[^\"]+");
 
-  @TempDir private Path folder;
+  @RegisterExtension final Brokers brokers = new Brokers();
 
   @Test
+  @Tag("ci")
   void shouldRunEveryDocumentedRequest() throws IOException, InterruptedException {
+    Programs.assumeInstalled("curl");
     String page = Files.readString(Path.of("..", "docs", "reference", "http.md"));
     Map<String, String> values = new HashMap<>();
     SoftAssertions problems = new SoftAssertions();
-    try (VezServer server =
-        VezServer.start(
-            TestConfig.with(
-                folder.resolve("data"), "http.listen_addr=127.0.0.1:0", "groups.max=1"))) {
-      for (MatchResult command : COMMAND.matcher(page).results().toList()) {
-        String line = command.group(2).replace("localhost:5580", "127.0.0.1:" + server.httpPort());
-        for (Map.Entry<String, String> value : values.entrySet()) {
-          line = line.replaceAll("\\b" + value.getKey() + "\\b", value.getValue());
-        }
-        String output = run(line);
-        if (command.group(1) != null) {
-          problems.assertThat(normalized(output)).as(line).isEqualTo(normalized(command.group(3)));
-        } else if (line.endsWith("/MoveGroup")) {
-          problems.assertThat(output).as(line).contains("form a cluster first");
-        } else if (!line.contains("ClusterAdmin")) {
-          problems.assertThat(output).as(line).doesNotContain("\"code\"");
-        }
-        VALUES.forEach(
-            (name, pattern) ->
-                pattern
-                    .matcher(output)
-                    .results()
-                    .findFirst()
-                    .ifPresent(found -> values.put(name, found.group(1))));
+    Broker broker = brokers.create().withHttp().start("groups.max=1");
+    for (MatchResult command : COMMAND.matcher(page).results().toList()) {
+      String line = command.group(2).replace("localhost:5580", "127.0.0.1:" + broker.httpPort());
+      for (Map.Entry<String, String> value : values.entrySet()) {
+        line = line.replaceAll("\\b" + value.getKey() + "\\b", value.getValue());
       }
+      String output = run(line);
+      if (command.group(1) != null) {
+        problems.assertThat(normalized(output)).as(line).isEqualTo(normalized(command.group(3)));
+      } else if (line.endsWith("/MoveGroup")) {
+        problems.assertThat(output).as(line).contains("form a cluster first");
+      } else if (!line.contains("ClusterAdmin")) {
+        problems.assertThat(output).as(line).doesNotContain("\"code\"");
+      }
+      VALUES.forEach(
+          (name, pattern) ->
+              pattern
+                  .matcher(output)
+                  .results()
+                  .findFirst()
+                  .ifPresent(found -> values.put(name, found.group(1))));
     }
     problems.assertAll();
   }

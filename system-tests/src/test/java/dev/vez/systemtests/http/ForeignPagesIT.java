@@ -1,10 +1,11 @@
 package dev.vez.systemtests.http;
 
+import static dev.vez.systemtests.harness.Broker.ROOT_KEY;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.gson.JsonParser;
-import dev.vez.app.server.TestConfig;
-import dev.vez.app.server.VezServer;
+import dev.vez.systemtests.harness.Broker;
+import dev.vez.systemtests.harness.Brokers;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -16,26 +17,27 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
 import java.util.Base64;
-import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Requests that web pages send through the browser of somebody who may use the broker. */
 @Timeout(60)
-@Tag("long")
 final class ForeignPagesIT {
 
-  private static final String KEY = "a-bootstrap-key-of-more-than-32-characters";
+  @RegisterExtension static final Brokers BROKERS = new Brokers();
 
-  @TempDir private Path folder;
+  private static Broker open;
+  private static Broker secured;
 
-  private VezServer start(String... settings) {
-    return VezServer.start(TestConfig.with(folder, settings));
+  @BeforeAll
+  static void start() {
+    open = BROKERS.create().withHttp().start();
+    secured = BROKERS.create().withHttp().withApiKey().start();
   }
 
   /**
@@ -52,44 +54,34 @@ final class ForeignPagesIT {
     "example.com, http://example.com, 403", // a site whose name has the address of this machine
   })
   void shouldRejectPagesOfOtherSites(String host, String origin, int status) throws IOException {
-    try (VezServer server = start("http.listen_addr=127.0.0.1:0")) {
-      // Browsers send forms without asking the server first.
-      assertThat(
-              post(
-                  server,
-                  "/",
-                  host,
-                  origin,
-                  "application/x-www-form-urlencoded",
-                  "Action=CreateQueue&QueueName=jobs"))
-          .isEqualTo(status);
-      assertThat(
-              post(
-                  server,
-                  "/api/fila.v1.FilaAdmin/ListQueues",
-                  host,
-                  origin,
-                  "application/json",
-                  "{}"))
-          .isEqualTo(status);
-      assertThat(post(server, "/login", host, origin, "text/plain", "")).isEqualTo(status);
-    }
+    // Browsers send forms without asking the server first.
+    assertThat(
+            post(
+                open,
+                "/",
+                host,
+                origin,
+                "application/x-www-form-urlencoded",
+                "Action=CreateQueue&QueueName=jobs"))
+        .isEqualTo(status);
+    assertThat(
+            post(open, "/api/fila.v1.FilaAdmin/ListQueues", host, origin, "application/json", "{}"))
+        .isEqualTo(status);
+    assertThat(post(open, "/login", host, origin, "text/plain", "")).isEqualTo(status);
   }
 
   @ParameterizedTest
   @CsvSource({"http://example.com, 200", "http://example.com:3000, 403"})
   void shouldAcceptEveryHostNameIfApiKeysAreRequired(String origin, int status) throws IOException {
-    try (VezServer server = start("http.listen_addr=127.0.0.1:0", "auth.bootstrap_apikey=" + KEY)) {
-      assertThat(
-              post(
-                  server,
-                  "/api/fila.v1.FilaAdmin/ListQueues",
-                  "example.com",
-                  origin,
-                  "application/json",
-                  "{}"))
-          .isEqualTo(status);
-    }
+    assertThat(
+            post(
+                secured,
+                "/api/fila.v1.FilaAdmin/ListQueues",
+                "example.com",
+                origin,
+                "application/json",
+                "{}"))
+        .isEqualTo(status);
   }
 
   /** A page's GET requests to its own site have no header Origin. */
@@ -110,27 +102,21 @@ final class ForeignPagesIT {
   })
   void shouldHideMetricsFromSitesWithTheAddressOfThisMachine(
       String host, String headers, int status) throws IOException {
-    try (VezServer server = start("http.listen_addr=127.0.0.1:0")) {
-      String rest = " HTTP/1.1\nHost: %s\n%s\n\n".formatted(host, headers.replace(';', '\n'));
+    String rest = " HTTP/1.1\nHost: %s\n%s\n\n".formatted(host, headers.replace(';', '\n'));
 
-      assertThat(send(server, "GET /metrics" + rest)).isEqualTo(status);
-      assertThat(send(server, "GET /health" + rest)).isEqualTo(200);
-    }
+    assertThat(send(open, "GET /metrics" + rest)).isEqualTo(status);
+    assertThat(send(open, "GET /health" + rest)).isEqualTo(200);
   }
 
   /** Browsers send the cookie to every port of the host, so a server there can replay it. */
   @Test
   void shouldAcceptTheCookieOfTheConsoleOnlyWithItsSecret() throws Exception {
-    String[] settings = {"http.listen_addr=127.0.0.1:0", "auth.bootstrap_apikey=" + KEY};
     HttpResponse<String> login;
-    int port;
-    try (VezServer server = start(settings);
-        HttpClient http = HttpClient.newHttpClient()) {
-      port = server.httpPort();
+    try (HttpClient http = HttpClient.newHttpClient()) {
       login =
           http.send(
-              HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + "/login"))
-                  .header("Authorization", "Bearer " + KEY)
+              HttpRequest.newBuilder(URI.create(secured.httpUrl() + "/login"))
+                  .header("Authorization", "Bearer " + ROOT_KEY)
                   .POST(HttpRequest.BodyPublishers.noBody())
                   .build(),
               HttpResponse.BodyHandlers.ofString());
@@ -140,7 +126,7 @@ final class ForeignPagesIT {
     assertThat(login.headers().firstValue("Set-Cookie").orElseThrow()).contains("Max-Age=43200;");
     assertThat(Base64.getUrlDecoder().decode(cookie.getValue()))
         .asString(StandardCharsets.ISO_8859_1)
-        .doesNotContain(KEY);
+        .doesNotContain(ROOT_KEY);
 
     String secret =
         JsonParser.parseString(login.body()).getAsJsonObject().get("secret").getAsString();
@@ -152,8 +138,9 @@ final class ForeignPagesIT {
         Content-Type: application/json
         Cookie: %2$s=%3$s
         """
-            .formatted(port, cookie.getName(), cookie.getValue());
-    try (VezServer another = start(settings)) { // as behind a load balancer
+            .formatted(secured.httpPort(), cookie.getName(), cookie.getValue());
+    try (Broker another =
+        BROKERS.create().withHttp().withApiKey().start()) { // as behind a load balancer
       assertThat(send(another, call + "\n")).isEqualTo(401);
       assertThat(send(another, call + "Vez-Session: " + secret + "\n\n")).isEqualTo(200);
     }
@@ -161,10 +148,10 @@ final class ForeignPagesIT {
 
   /** Returns the status of a request, which has an API key even if the broker needs none. */
   private static int post(
-      VezServer server, String path, String host, String origin, String type, String body)
+      Broker broker, String path, String host, String origin, String type, String body)
       throws IOException {
     return send(
-        server,
+        broker,
         """
         POST %s HTTP/1.1
         Host: %s
@@ -174,12 +161,12 @@ final class ForeignPagesIT {
         Content-Length: %d
 
         %s"""
-            .formatted(path, host, origin, KEY, type, body.length(), body));
+            .formatted(path, host, origin, ROOT_KEY, type, body.length(), body));
   }
 
   /** Returns the status of a request. */
-  private static int send(VezServer server, String request) throws IOException {
-    try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), server.httpPort())) {
+  private static int send(Broker broker, String request) throws IOException {
+    try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), broker.httpPort())) {
       socket
           .getOutputStream()
           .write(request.replace("\n", "\r\n").getBytes(StandardCharsets.US_ASCII));

@@ -1,15 +1,14 @@
 package dev.vez.systemtests.http;
 
+import static dev.vez.systemtests.server.Answers.join;
+import static dev.vez.systemtests.server.Answers.take;
+import static java.util.concurrent.CompletableFuture.completedFuture;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.gson.JsonObject;
-import dev.vez.app.config.Config;
-import dev.vez.app.server.TestConfig;
-import dev.vez.app.server.VezServer;
-import dev.vez.app.tls.GeneratedSecret;
-import dev.vez.cli.demo.LoopbackPorts;
-import dev.vez.client.BrokerAddress;
+import com.google.protobuf.ByteString;
+import dev.vez.client.Job;
 import dev.vez.client.Message;
 import dev.vez.client.Producer;
 import dev.vez.client.ProducerOptions;
@@ -17,35 +16,24 @@ import dev.vez.client.Settings;
 import dev.vez.client.VezClient;
 import dev.vez.client.VezException;
 import dev.vez.ports.runtime.Conditions;
-import dev.vez.protos.fila.v1.AckRequest;
-import dev.vez.protos.fila.v1.ConsumeRequest;
-import dev.vez.protos.fila.v1.EnqueueRequest;
-import dev.vez.protos.fila.v1.FilaServiceGrpc;
-import io.grpc.Grpc;
-import io.grpc.InsecureChannelCredentials;
-import io.grpc.ManagedChannel;
-import java.net.URI;
+import dev.vez.systemtests.harness.Broker;
+import dev.vez.systemtests.harness.Brokers;
+import dev.vez.systemtests.harness.Cluster;
+import dev.vez.systemtests.harness.ReceivedMessage;
+import dev.vez.systemtests.harness.TestClient;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
-import software.amazon.awssdk.auth.credentials.AwsSessionCredentials;
-import software.amazon.awssdk.auth.credentials.StaticCredentialsProvider;
-import software.amazon.awssdk.http.urlconnection.UrlConnectionHttpClient;
-import software.amazon.awssdk.regions.Region;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import software.amazon.awssdk.services.sqs.SqsClient;
 import software.amazon.awssdk.services.sqs.model.SqsException;
 
@@ -57,42 +45,42 @@ final class GroupRoutingIT {
   private static final String FILA = "fila.v1.FilaAdmin/";
   private static final String ARN = "arn:aws:sqs:us-east-1:000000000000:";
 
-  @TempDir private Path folder;
+  @RegisterExtension final Brokers brokers = new Brokers();
 
-  private final List<VezServer> nodes = new ArrayList<>();
-  private final List<Config> configs = new ArrayList<>();
-
-  @AfterEach
-  void stop() {
-    nodes.reversed().forEach(VezServer::close);
+  @Test
+  void shouldRouteAllProtocolsOnOneNode() throws Exception {
+    checkAllProtocols(configure(brokers.create()).start(), "");
   }
 
-  @ParameterizedTest
-  @ValueSource(ints = {1, 3})
-  void shouldRouteAllProtocols(int size) throws Exception {
-    VezServer node = start(size);
-    try (ApiClient api = new ApiClient(node.httpPort());
-        VezClient client = VezClient.of(new BrokerAddress("127.0.0.1", node.port()));
-        SqsClient sqs = sqs(node)) {
+  @Test
+  @Tag("ci")
+  void shouldRouteAllProtocolsInACluster() throws Exception {
+    checkAllProtocols(startCluster(3).node(3), "2, 3, 1");
+  }
+
+  private void checkAllProtocols(Broker node, String replicas) throws Exception {
+    VezClient client = node.client().vez();
+    try (ApiClient api = new ApiClient(node);
+        SqsClient sqs = Sqs.client(node, "any")) {
       String group =
           "{'name': 'billing', 'queues': ['bill*'], 'limits': ['stripe'], 'nodes': [%s]}"
-              .formatted(size == 1 ? "" : "2, 3, 1");
+              .formatted(replicas);
       createGroup(api, group);
       client.declareQueue("alerts");
       client.declareQueue("mail");
       client.declareQueue("bills", Settings.of().sharedLimits("stripe"));
 
       checkLists(api);
-      checkMessages(client, api);
+      checkMessages(node.client(), api);
       checkFila(node, api);
       checkSqs(sqs);
       checkWrongUses(client, api);
       checkGroupPerQueue(client, api, sqs);
-      Path audit = folder.resolve("audit-" + size);
-      assertThat(audit)
-          .content()
-          .containsPattern("CreateGroup.*billing.*queues: bill\\*.*limits: stripe.*OK");
     }
+    node.stop(); // Flushes the audit log.
+    assertThat(auditFile(node))
+        .content()
+        .containsPattern("CreateGroup.*billing.*queues: bill\\*.*limits: stripe.*OK");
   }
 
   private static void checkLists(ApiClient api) throws Exception {
@@ -118,45 +106,33 @@ final class GroupRoutingIT {
         .containsExactly("billing");
   }
 
-  private static void checkMessages(VezClient client, ApiClient api) throws Exception {
+  private static void checkMessages(TestClient client, ApiClient api) throws Exception {
     List<String> texts = IntStream.range(0, 20).mapToObj(Integer::toString).toList();
-    client.publishAll(
-        texts.stream()
-            .flatMap(text -> Stream.of(Message.of("bills", text), Message.of("mail", text)))
-            .toList());
+    client
+        .vez()
+        .publishAll(
+            texts.stream()
+                .flatMap(text -> Stream.of(Message.of("bills", text), Message.of("mail", text)))
+                .toList());
     for (String queue : List.of("bills", "mail")) {
-      List<String> received = new CopyOnWriteArrayList<>();
-      try (var _ = client.consume(queue, 1, job -> received.add(job.text()))) {
-        Conditions.await(() -> received.size() == texts.size());
-      }
-      assertThat(received).isEqualTo(texts);
+      assertThat(client.take(queue, texts.size())).map(Job::text).isEqualTo(texts);
     }
     api.call(ApiClient.PUBLISH, "{'queue': 'bills', 'messages': [{}]}");
     String ack = "{'queue': 'bills', 'acks': [%s]}".formatted(api.receive("bills").get("leaseId"));
     assertThat(api.call(ApiClient.SETTLE, ack).toString()).contains("SETTLE_STATUS_SETTLED");
   }
 
-  private void checkFila(VezServer node, ApiClient api) throws Exception {
+  private static void checkFila(Broker node, ApiClient api) throws Exception {
     api.call(ApiClient.CREATE_QUEUE, "{'name': 'bill-fila'}");
-    ManagedChannel channel =
-        Grpc.newChannelBuilderForAddress(
-                "127.0.0.1", node.port(), InsecureChannelCredentials.create())
-            .build();
-    try {
-      var fila = FilaServiceGrpc.newBlockingStub(channel);
-      String id =
-          fila.enqueue(EnqueueRequest.newBuilder().setQueue("bill-fila").build()).getMessageId();
-      assertThat(
-              fila.consume(ConsumeRequest.newBuilder().setQueue("bill-fila").build())
-                  .next()
-                  .getMessage()
-                  .getId())
-          .isEqualTo(id);
-      fila.ack(AckRequest.newBuilder().setQueue("bill-fila").setMessageId(id).build());
-    } finally {
-      channel.shutdownNow();
+    BlockingQueue<ReceivedMessage> received = new LinkedBlockingQueue<>();
+    // A new client, which has not yet followed a redirect to another node.
+    try (TestClient client = TestClient.of(node.address());
+        var _ = client.consume("bill-fila", 1, it -> completedFuture(received.add(it)))) {
+      String id = join(client.enqueue("bill-fila", Map.of(), ByteString.EMPTY));
+      assertThat(take(received).id()).isEqualTo(id);
+      join(client.ack("bill-fila", id));
     }
-    if (nodes.size() > 1) {
+    if (node.node() != 0) {
       JsonObject stats = api.call(ApiClient.GET_STATS, "{'queue': 'bill-fila'}");
       assertThat(values(stats, "leaderNodeId"))
           .hasSize(1)
@@ -233,11 +209,11 @@ final class GroupRoutingIT {
   }
 
   @Test
-  @Tag("long")
+  @Tag("extended")
   void shouldServeOtherGroupsWhileOneHasLostItsMajority() throws Exception {
-    VezServer node = start(5);
-    try (ApiClient api = new ApiClient(node.httpPort());
-        VezClient client = VezClient.of(new BrokerAddress("127.0.0.1", node.port()));
+    Cluster cluster = startCluster(5);
+    VezClient client = cluster.node(5).client().vez();
+    try (ApiClient api = new ApiClient(cluster.node(5));
         Producer producer =
             client.producer(
                 ProducerOptions.DEFAULT
@@ -249,9 +225,7 @@ final class GroupRoutingIT {
       client.declareQueue("mail");
 
       // This also stops the majority of default.
-      for (int i = 0; i < 3; i++) {
-        nodes.removeFirst().close();
-      }
+      cluster.nodes().subList(0, 3).forEach(Broker::stop);
       Conditions.await(
           "an error that names the group",
           () ->
@@ -274,21 +248,18 @@ final class GroupRoutingIT {
   }
 
   @Test
-  @Tag("long")
+  @Tag("extended")
   void shouldBecomeReadyAfterEachRestartOfARollingUpdate() {
-    try (ApiClient api = new ApiClient(start(3).httpPort())) {
+    Cluster cluster = startCluster(3);
+    try (ApiClient api = new ApiClient(cluster.node(3))) {
       createGroup(api, "{'name': 'billing', 'queues': ['bill*'], 'nodes': [2, 3, 1]}");
     }
-    nodes.forEach(GroupRoutingIT::awaitReady);
-    for (int i = 0; i < nodes.size(); i++) {
-      nodes.get(i).close();
-      nodes.set(i, VezServer.start(configs.get(i)));
-      awaitReady(nodes.get(i));
-    }
+    cluster.each(GroupRoutingIT::awaitReady);
+    cluster.each(node -> awaitReady(node.start()));
   }
 
-  private static void awaitReady(VezServer node) {
-    try (ApiClient api = new ApiClient(node.httpPort())) {
+  private static void awaitReady(Broker node) {
+    try (ApiClient api = new ApiClient(node)) {
       Conditions.await("/ready", () -> isReady(api));
     }
   }
@@ -323,40 +294,18 @@ final class GroupRoutingIT {
         .toList();
   }
 
-  /** Starts the nodes, and returns the last one. */
-  private VezServer start(int size) {
-    String secret = GeneratedSecret.create();
-    String first = "127.0.0.1:" + LoopbackPorts.free();
-    for (int node = 1; node <= size; node++) {
-      List<String> settings =
-          new ArrayList<>(
-              List.of(
-                  "groups.max=2",
-                  "http.listen_addr=127.0.0.1:0",
-                  "server.listen_addr=127.0.0.1:" + LoopbackPorts.free(),
-                  "audit.file=" + folder.resolve("audit-" + node)));
-      if (size > 1) {
-        Collections.addAll(
-            settings,
-            "cluster.enabled=true",
-            "cluster.node_id=" + node,
-            "cluster.secret=" + secret,
-            "cluster.peers=" + (node == 1 ? "" : first),
-            "cluster.bind_addr=" + (node == 1 ? first : "127.0.0.1:" + LoopbackPorts.free()));
-      }
-      configs.add(TestConfig.with(folder.resolve("node-" + node), settings.toArray(String[]::new)));
-      nodes.add(VezServer.start(configs.getLast()));
-    }
-    return nodes.getLast();
+  /** Starts one node at a time, so that nodes 1 to 3 are the voters of the default group. */
+  private Cluster startCluster(int size) {
+    Cluster cluster = brokers.cluster(size).each(node -> configure(node).start());
+    cluster.awaitWhole();
+    return cluster;
   }
 
-  private static SqsClient sqs(VezServer node) {
-    return SqsClient.builder()
-        .endpointOverride(URI.create("http://127.0.0.1:" + node.httpPort()))
-        .region(Region.US_EAST_1)
-        .credentialsProvider(
-            StaticCredentialsProvider.create(AwsSessionCredentials.create("any", "any", "any")))
-        .httpClientBuilder(UrlConnectionHttpClient.builder())
-        .build();
+  private Broker configure(Broker node) {
+    return node.withHttp().with("groups.max=2", "audit.file=" + auditFile(node));
+  }
+
+  private Path auditFile(Broker node) {
+    return brokers.folder().resolve("audit-" + node.node());
   }
 }

@@ -1,5 +1,6 @@
 package dev.vez.systemtests.http;
 
+import static dev.vez.systemtests.harness.Broker.ROOT_KEY;
 import static dev.vez.systemtests.http.ApiClient.CREATE_QUEUE;
 import static dev.vez.systemtests.http.ApiClient.GET_STATS;
 import static dev.vez.systemtests.http.ApiClient.PUBLISH;
@@ -7,10 +8,9 @@ import static dev.vez.systemtests.http.ApiClient.RECEIVE;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.gson.JsonParser;
-import dev.vez.app.server.TestConfig;
-import dev.vez.app.server.VezServer;
-import dev.vez.client.BrokerAddress;
 import dev.vez.ports.runtime.Conditions;
+import dev.vez.systemtests.harness.Broker;
+import dev.vez.systemtests.harness.Brokers;
 import dev.vez.systemtests.harness.NewQueue;
 import dev.vez.systemtests.harness.TestClient;
 import java.io.IOException;
@@ -21,61 +21,41 @@ import java.net.Socket;
 import java.net.SocketException;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Future;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Clients that hold what they can, while another one uses the broker. */
-@Timeout(60)
-@Tag("long")
+@Timeout(120)
+@Tag("ci")
 final class HttpAttackIT {
 
   private static final int CONNECTIONS = 20;
 
   private final List<Socket> sockets = new ArrayList<>();
 
-  @TempDir private Path folder;
+  @RegisterExtension final Brokers brokers = new Brokers();
 
-  @SuppressWarnings("NullAway.Init") // before each test
-  private VezServer server;
+  private Broker broker;
 
   @BeforeEach
   void start() {
-    server = start("server.insecure=false");
-  }
-
-  private VezServer start(String setting) {
-    return VezServer.start(
-        TestConfig.with(
-            folder.resolve("data"),
-            "http.listen_addr=127.0.0.1:0",
-            "limits.connections_max=" + CONNECTIONS,
-            setting));
-  }
-
-  @AfterEach
-  void stop() throws IOException {
-    for (Socket socket : sockets) {
-      socket.close();
-    }
-    server.close();
+    broker = brokers.create().withHttp().start("limits.connections_max=" + CONNECTIONS);
   }
 
   private void send(String text) throws IOException {
-    Socket socket = new Socket();
+    Socket socket = brokers.closeLater(new Socket());
     sockets.add(socket);
     socket.setReceiveBufferSize(4096); // So that the server notices who does not read.
-    socket.connect(new InetSocketAddress(InetAddress.getLoopbackAddress(), server.httpPort()));
+    socket.connect(new InetSocketAddress(InetAddress.getLoopbackAddress(), broker.httpPort()));
     OutputStream out = socket.getOutputStream();
     out.write(text.getBytes(StandardCharsets.US_ASCII));
     out.flush();
@@ -84,7 +64,7 @@ final class HttpAttackIT {
   /** Starts long polls, and waits until the broker has them. */
   private void waitForMessages(int connections) throws IOException {
     String request = "{\"queue\": \"jobs\", \"waitMs\": 20000}";
-    try (TestClient client = TestClient.of(new BrokerAddress("127.0.0.1", server.port()))) {
+    try (TestClient client = TestClient.of(broker.address())) {
       client.createQueue(NewQueue.named("jobs")).toCompletableFuture().join();
       for (int i = 0; i < connections; i++) {
         send(
@@ -119,7 +99,7 @@ final class HttpAttackIT {
       send(beginning);
     }
 
-    try (ApiClient client = new ApiClient(server.httpPort())) {
+    try (ApiClient client = new ApiClient(broker)) {
       Future<HttpResponse<String>> created = client.start(CREATE_QUEUE, "{'name': 'jobs'}");
       Conditions.await(() -> sendAByteOnEach(sockets) <= CONNECTIONS && created.isDone());
       assertThat(created.resultNow().statusCode()).isEqualTo(200);
@@ -144,7 +124,7 @@ final class HttpAttackIT {
   void shouldServeOthersIfAllConnectionsWaitForMessages() throws IOException, InterruptedException {
     waitForMessages(CONNECTIONS);
 
-    try (ApiClient client = new ApiClient(server.httpPort())) {
+    try (ApiClient client = new ApiClient(broker)) {
       Conditions.await(() -> consumers(client) == CONNECTIONS - 1);
     }
   }
@@ -158,9 +138,7 @@ final class HttpAttackIT {
   })
   void shouldRejectStrangersBeforeTheirBodiesArrive(String path, String type, int status)
       throws IOException, InterruptedException {
-    String key = "a-bootstrap-key-of-more-than-32-characters";
-    server.close();
-    server = start("auth.bootstrap_apikey=" + key);
+    broker.withApiKey().start();
 
     for (int i = 0; i < CONNECTIONS / 2; i++) {
       send(
@@ -172,7 +150,7 @@ final class HttpAttackIT {
           .isEqualTo("HTTP/1.1 " + status);
     }
 
-    try (ApiClient client = new ApiClient(server.httpPort(), "Authorization", "Bearer " + key)) {
+    try (ApiClient client = ApiClient.withKey(broker, ROOT_KEY)) {
       client.call(CREATE_QUEUE, "{'name': 'jobs'}");
     }
   }
@@ -182,7 +160,7 @@ final class HttpAttackIT {
     waitForMessages(CONNECTIONS - 1);
     send("POST /api/");
 
-    try (ApiClient client = new ApiClient(server.httpPort())) {
+    try (ApiClient client = new ApiClient(broker)) {
       assertThat(consumers(client)).isEqualTo(CONNECTIONS - 1);
     }
   }
@@ -200,7 +178,7 @@ final class HttpAttackIT {
       }
     }
 
-    try (ApiClient client = new ApiClient(server.httpPort())) {
+    try (ApiClient client = new ApiClient(broker)) {
       callPatiently(client, CREATE_QUEUE, "{'name': 'jobs'}");
       callPatiently(client, PUBLISH, "{'queue': 'jobs', 'messages': [{}]}");
       String stats = callPatiently(client, GET_STATS, "{'queue': 'jobs'}");
@@ -225,7 +203,7 @@ final class HttpAttackIT {
   /** Each answer needs memory until it has been read. */
   @Test
   void shouldRejectClientsThatDoNotReadLargeAnswers() throws IOException, InterruptedException {
-    try (ApiClient client = new ApiClient(server.httpPort())) {
+    try (ApiClient client = new ApiClient(broker)) {
       client.call(CREATE_QUEUE, "{'name': 'jobs'}");
       String payload = "A".repeat(5_000_000);
       client.call(PUBLISH, "{'queue': 'jobs', 'messages': [{'payload': '" + payload + "'}]}");
@@ -246,7 +224,7 @@ final class HttpAttackIT {
 
   @Test
   void shouldRejectLargeHeaders() throws IOException, InterruptedException {
-    try (ApiClient client = new ApiClient(server.httpPort())) {
+    try (ApiClient client = new ApiClient(broker)) {
       assertThat(client.post(PUBLISH, "{}", "X-Large", "a".repeat(100_000)).statusCode())
           .isEqualTo(431);
     }

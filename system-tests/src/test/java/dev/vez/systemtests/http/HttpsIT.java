@@ -4,17 +4,16 @@ import static dev.vez.systemtests.http.HttpAttackIT.sendAByteOnEach;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
-import dev.vez.app.server.TestConfig;
-import dev.vez.app.server.VezServer;
-import dev.vez.app.tls.CertificateAuthority;
 import dev.vez.app.tls.Identity;
 import dev.vez.app.tls.PemFile;
 import dev.vez.app.tls.TrustManagers;
-import dev.vez.client.BrokerAddress;
 import dev.vez.client.ClientOptions;
 import dev.vez.client.TlsOptions;
 import dev.vez.ports.runtime.Conditions;
+import dev.vez.systemtests.harness.Broker;
+import dev.vez.systemtests.harness.Brokers;
 import dev.vez.systemtests.harness.NewQueue;
+import dev.vez.systemtests.harness.TestCertificates;
 import dev.vez.systemtests.harness.TestClient;
 import io.grpc.util.AdvancedTlsX509KeyManager;
 import java.io.IOException;
@@ -38,52 +37,35 @@ import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManager;
 import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** The HTTP server of a broker whose clients need a certificate. */
-@Timeout(60)
+@Timeout(120)
 final class HttpsIT {
 
   private static final int CONNECTIONS = 20;
-  private static final Duration DAY = Duration.ofDays(1);
 
-  private final CertificateAuthority authority = CertificateAuthority.create("Vez CA", DAY);
-  private final Identity app = authority.issueClient("app", DAY);
+  @RegisterExtension final Brokers brokers = new Brokers();
 
-  @TempDir private Path folder;
-
-  @SuppressWarnings("NullAway.Init") // before each test
-  private VezServer server;
+  private final Identity app = TestCertificates.CA.issueClient("app", Duration.ofDays(1));
+  private Broker broker;
 
   @BeforeEach
-  void start() throws IOException {
-    Identity broker = authority.issueServer(List.of("localhost"), DAY);
-    server =
-        VezServer.start(
-            TestConfig.with(
-                folder.resolve("data"),
-                "http.listen_addr=localhost:0",
-                "limits.connections_max=" + CONNECTIONS,
-                "tls.cert_file=" + write("broker.pem", PemFile.of(broker.certificate())),
-                "tls.key_file=" + write("broker.key", PemFile.of(broker.key())),
-                "tls.ca_file=" + write("ca.pem", PemFile.of(authority.identity().certificate()))));
-  }
-
-  @AfterEach
-  void stop() {
-    server.close();
+  void start() {
+    broker = brokers.create().withHttp().withTls();
+    broker.start(
+        "limits.connections_max=" + CONNECTIONS, "tls.ca_file=" + TestCertificates.AUTHORITY);
   }
 
   private Path write(String name, String content) throws IOException {
-    return Files.writeString(folder.resolve(name), content);
+    return Files.writeString(brokers.folder().resolve(name), content);
   }
 
   /** Returns a client that trusts the broker. */
-  private HttpClient client(@Nullable Identity certificate) throws GeneralSecurityException {
+  private static HttpClient client(@Nullable Identity certificate) throws GeneralSecurityException {
     AdvancedTlsX509KeyManager keys = new AdvancedTlsX509KeyManager();
     if (certificate != null) {
       keys.updateIdentityCredentials(
@@ -92,13 +74,15 @@ final class HttpsIT {
     SSLContext context = SSLContext.getInstance("TLS");
     context.init(
         certificate == null ? null : new KeyManager[] {keys},
-        new TrustManager[] {TrustManagers.of(List.of(authority.identity().certificate()))},
+        new TrustManager[] {
+          TrustManagers.of(List.of(TestCertificates.CA.identity().certificate()))
+        },
         null);
     return HttpClient.newBuilder().sslContext(context).build();
   }
 
   private HttpRequest.Builder request(String path) {
-    return HttpRequest.newBuilder(URI.create("https://localhost:" + server.httpPort() + path));
+    return HttpRequest.newBuilder(URI.create(broker.httpUrl() + path));
   }
 
   private HttpRequest receive() {
@@ -113,7 +97,7 @@ final class HttpsIT {
     List<Socket> sockets = new ArrayList<>();
     try (HttpClient other = client(null)) {
       for (int i = 0; i < CONNECTIONS; i++) {
-        sockets.add(new Socket("localhost", server.httpPort()));
+        sockets.add(new Socket("localhost", broker.httpPort()));
         sockets
             .getLast()
             .getOutputStream()
@@ -142,13 +126,10 @@ final class HttpsIT {
   void shouldLetClientsWaitForMessages() throws Exception {
     TlsOptions tls =
         new TlsOptions(
-            folder.resolve("ca.pem"),
+            TestCertificates.AUTHORITY,
             write("app.pem", PemFile.of(app.certificate())),
             write("app.key", PemFile.of(app.key())));
-    try (TestClient other =
-            TestClient.of(
-                new BrokerAddress("localhost", server.port()).secured(),
-                ClientOptions.DEFAULT.withTls(tls));
+    try (TestClient other = TestClient.of(broker.address(), ClientOptions.DEFAULT.withTls(tls));
         HttpClient client = client(app)) {
       other.createQueue(NewQueue.named("jobs")).toCompletableFuture().join();
       CompletableFuture<HttpResponse<String>> waiting =
@@ -167,7 +148,7 @@ final class HttpsIT {
       client.shutdownNow();
       Conditions.await(
           "the broker to notice that the client has disconnected",
-          Duration.ofSeconds(10),
+          Duration.ofSeconds(15), // The long poll would end by itself after 20 seconds.
           () -> consumers(other) == 0);
       assertThat(next).isCompletedExceptionally();
     }

@@ -1,5 +1,6 @@
 package dev.vez.systemtests.http;
 
+import static dev.vez.systemtests.harness.Broker.ROOT_KEY;
 import static dev.vez.systemtests.http.ApiClient.CREATE_QUEUE;
 import static dev.vez.systemtests.http.ApiClient.GET_STATS;
 import static dev.vez.systemtests.http.ApiClient.PUBLISH;
@@ -9,11 +10,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
-import dev.vez.app.server.TestConfig;
-import dev.vez.app.server.VezServer;
-import dev.vez.app.tls.GeneratedSecret;
-import dev.vez.cli.Invocation;
-import dev.vez.cli.demo.LoopbackPorts;
+import dev.vez.systemtests.harness.Broker;
+import dev.vez.systemtests.harness.Brokers;
+import dev.vez.systemtests.harness.Cluster;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.net.InetAddress;
@@ -26,10 +25,12 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -39,137 +40,125 @@ final class JsonApiIT {
 
   private static final String STOP_JOB = "vez.v1.VezAdmin/StopJob";
   private static final String CANCEL_ALL = "vez.v1.VezService/CancelAll";
-  private static final String KEY = "a-bootstrap-key-of-more-than-32-characters";
 
-  @TempDir private Path folder;
+  @RegisterExtension static final Brokers BROKERS = new Brokers();
 
-  private VezServer start(String... settings) {
-    String[] all = new String[settings.length + 1];
-    all[0] = "http.listen_addr=127.0.0.1:0";
-    System.arraycopy(settings, 0, all, 1, settings.length);
-    return VezServer.start(TestConfig.with(folder.resolve("data"), all));
+  private static Broker broker;
+  private static ApiClient client;
+
+  @BeforeAll
+  static void start() {
+    broker = BROKERS.create().withHttp().start();
+    client = BROKERS.closeLater(new ApiClient(broker));
+  }
+
+  @AfterEach
+  void deleteQueueIfItExists() throws IOException, InterruptedException {
+    client.post("vez.v1.VezAdmin/DeleteQueue", "{'queue': 'jobs'}");
   }
 
   @Test
   void shouldPublishReceiveAndSettle() throws IOException, InterruptedException {
-    try (VezServer server = start();
-        ApiClient client = new ApiClient(server.httpPort())) {
-      client.call(CREATE_QUEUE, "{'name': 'jobs'}");
-      JsonObject published =
-          client.call(
-              PUBLISH, "{'queue': 'jobs', 'messages': [{'payload': 'YQ=='}, {'payload': 'Yg=='}]}");
-      assertThat(published.getAsJsonArray("results")).hasSize(2);
+    client.call(CREATE_QUEUE, "{'name': 'jobs'}");
+    JsonObject published =
+        client.call(
+            PUBLISH, "{'queue': 'jobs', 'messages': [{'payload': 'YQ=='}, {'payload': 'Yg=='}]}");
+    assertThat(published.getAsJsonArray("results")).hasSize(2);
 
-      JsonObject first = receive(client, "{'queue': 'jobs', 'waitMs': 20000}");
-      assertThat(first.getAsJsonObject("message").get("payload").getAsString()).isEqualTo("YQ==");
-      client.call(SETTLE, "{'queue': 'jobs', 'acks': [" + first.get("leaseId") + "]}");
-      JsonObject second = receive(client, "{'queue': 'jobs', 'maxMessages': 10}");
-      assertThat(second.getAsJsonObject("message").get("payload").getAsString()).isEqualTo("Yg==");
+    JsonObject first = receive(client, "{'queue': 'jobs', 'waitMs': 20000}");
+    assertThat(first.getAsJsonObject("message").get("payload").getAsString()).isEqualTo("YQ==");
+    client.call(SETTLE, "{'queue': 'jobs', 'acks': [" + first.get("leaseId") + "]}");
+    JsonObject second = receive(client, "{'queue': 'jobs', 'maxMessages': 10, 'waitMs': 20000}");
+    assertThat(second.getAsJsonObject("message").get("payload").getAsString()).isEqualTo("Yg==");
 
-      assertThat(client.call(RECEIVE, "{'queue': 'jobs'}").size())
-          .as("nothing is left to deliver")
-          .isZero();
-      client.call(SETTLE, "{'queue': 'jobs', 'releases': [" + second.get("leaseId") + "]}");
-      JsonObject again = receive(client, "{'queue': 'jobs', 'waitMs': 20000}");
-      assertThat(again.getAsJsonObject("message").getAsJsonObject("metadata").has("attempts"))
-          .as("a released message has no failed attempt")
-          .isFalse();
-    }
+    assertThat(client.call(RECEIVE, "{'queue': 'jobs'}").size())
+        .as("nothing is left to deliver")
+        .isZero();
+    client.call(SETTLE, "{'queue': 'jobs', 'releases': [" + second.get("leaseId") + "]}");
+    JsonObject again = receive(client, "{'queue': 'jobs', 'waitMs': 20000}");
+    assertThat(again.getAsJsonObject("message").getAsJsonObject("metadata").has("attempts"))
+        .as("a released message has no failed attempt")
+        .isFalse();
   }
 
   @Test
   void shouldRemoveTheBrokersHeadersFromEveryPublish() throws IOException, InterruptedException {
     String headers = "'headers': {'vez-attempts': 'x', 'Vez-Source': 'mail', 'own': 'kept'}";
     String publish = "{'queue': 'jobs.dlq', 'messages': [{" + headers + "}]}";
-    try (VezServer server = start();
-        ApiClient client = new ApiClient(server.httpPort())) {
-      client.call(CREATE_QUEUE, "{'name': 'jobs'}");
-      client.call(PUBLISH, publish);
-      client.call("fila.v1.FilaService/Enqueue", "{'queue': 'jobs.dlq', " + headers + "}");
-      client.call(PUBLISH, "{'queue': 'jobs', 'messages': [{}]}");
-      client.call(
-          SETTLE,
-          "{'queue': 'jobs', 'done': [{'leaseId': %s, 'publish': [%s]}]}"
-              .formatted(client.receive("jobs").get("leaseId"), publish));
+    client.call(CREATE_QUEUE, "{'name': 'jobs'}");
+    client.call(PUBLISH, publish);
+    client.call("fila.v1.FilaService/Enqueue", "{'queue': 'jobs.dlq', " + headers + "}");
+    client.call(PUBLISH, "{'queue': 'jobs', 'messages': [{}]}");
+    client.call(
+        SETTLE,
+        "{'queue': 'jobs', 'done': [{'leaseId': %s, 'publish': [%s]}]}"
+            .formatted(client.receive("jobs").get("leaseId"), publish));
 
-      for (int i = 0; i < 3; i++) {
-        assertThat(client.receive("jobs.dlq").getAsJsonObject("message").get("headers"))
-            .hasToString("{\"own\":\"kept\"}");
-      }
+    for (int i = 0; i < 3; i++) {
+      assertThat(client.receive("jobs.dlq").getAsJsonObject("message").get("headers"))
+          .hasToString("{\"own\":\"kept\"}");
     }
   }
 
   @Test
   void shouldFollowVerdictsAndRejectOnlyInvalidOnes() throws IOException, InterruptedException {
-    try (VezServer server = start();
-        ApiClient client = new ApiClient(server.httpPort())) {
-      client.call(
-          "vez.v1.VezAdmin/Declare",
-          "{'target': {'queue': 'jobs'}, 'settings': {'maxAttempts': 1}}");
-      client.call(PUBLISH, "{'queue': 'jobs', 'messages': [{}]}");
-      JsonObject job = receive(client, "{'queue': 'jobs', 'waitMs': 20000}");
-      assertThat(job.get("lastAttempt").getAsBoolean()).isTrue();
-      String nacks =
-          ("{'queue': 'jobs', 'nacks': [{'leaseId': %1$s, 'pause': {'limit': 'llm'}},"
-                  + " {'leaseId': %1$s, 'snooze': {'delayMs': 604800001}}, {'leaseId': %1$s, 'permanent': {}}]}")
-              .formatted(job.get("leaseId"));
+    client.call(
+        "vez.v1.VezAdmin/Declare", "{'target': {'queue': 'jobs'}, 'settings': {'maxAttempts': 1}}");
+    client.call(PUBLISH, "{'queue': 'jobs', 'messages': [{}]}");
+    JsonObject job = receive(client, "{'queue': 'jobs', 'waitMs': 20000}");
+    assertThat(job.get("lastAttempt").getAsBoolean()).isTrue();
+    String nacks =
+        ("{'queue': 'jobs', 'nacks': [{'leaseId': %1$s, 'pause': {'limit': 'llm'}},"
+                + " {'leaseId': %1$s, 'snooze': {'delayMs': 604800001}}, {'leaseId': %1$s, 'permanent': {}}]}")
+            .formatted(job.get("leaseId"));
 
-      assertThat(client.call(SETTLE, nacks).toString())
-          .containsSubsequence(
-              "SETTLE_STATUS_FAILED",
-              "SETTLE_STATUS_FAILED",
-              "SETTLE_STATUS_SETTLED",
-              "pause.limit",
-              "snooze.delay_ms",
-              "604800000");
+    assertThat(client.call(SETTLE, nacks).toString())
+        .containsSubsequence(
+            "SETTLE_STATUS_FAILED",
+            "SETTLE_STATUS_FAILED",
+            "SETTLE_STATUS_SETTLED",
+            "pause.limit",
+            "snooze.delay_ms",
+            "604800000");
 
-      assertThat(client.call("vez.v1.VezAdmin/Explain", "{'queue': 'jobs.dlq'}").toString())
-          .contains("\"workersWanted\":\"1\"");
-    }
+    assertThat(client.call("vez.v1.VezAdmin/Explain", "{'queue': 'jobs.dlq'}").toString())
+        .contains("\"workersWanted\":\"1\"");
   }
 
   @Test
   void shouldShowAFailureAndLetTheCommandLineHandleItsMessage()
       throws IOException, InterruptedException {
-    try (VezServer server = start();
-        ApiClient client = new ApiClient(server.httpPort())) {
-      Map<String, String> broker = Map.of("VEZ_ADDR", "http://127.0.0.1:" + server.port());
-      client.call(CREATE_QUEUE, "{'name': 'jobs'}");
-      client.call(PUBLISH, "{'queue': 'jobs', 'messages': [{'tenant': 'acme'}]}");
-      String id = failNext(client, "'retryAfter': {'delayMs': 3600000}");
+    client.call(CREATE_QUEUE, "{'name': 'jobs'}");
+    client.call(PUBLISH, "{'queue': 'jobs', 'messages': [{'tenant': 'acme'}]}");
+    String id = failNext("'retryAfter': {'delayMs': 3600000}");
 
-      assertThat(Invocation.in(broker, "top", "--once").out())
-          .containsPattern("jobs +0 +0 +1 +0 +0 .* 1 message is retrying");
-      assertThat(Invocation.in(broker, "explain", "jobs", "acme").out())
-          .contains("acme: 0 pending, 0 running, 1 retrying.", "ago): no user 17");
-      assertThat(Invocation.in(broker, "message", "show", "jobs", id).out())
-          .contains("retrying, due in", "  | at send\n  | at main\n");
-      assertThat(Invocation.in(broker, "message", "retry", "jobs", id).out())
-          .contains("is pending");
+    assertThat(broker.invoke("top", "--once").out())
+        .containsPattern("jobs +0 +0 +1 +0 +0 .* 1 message is retrying");
+    assertThat(broker.invoke("explain", "jobs", "acme").out())
+        .contains("acme: 0 pending, 0 running, 1 retrying.", "ago): no user 17");
+    assertThat(broker.invoke("message", "show", "jobs", id).out())
+        .contains("retrying, due in", "  | at send\n  | at main\n");
+    assertThat(broker.invoke("message", "retry", "jobs", id).out()).contains("is pending");
 
-      assertThat(failNext(client, "'permanent': {}")).isEqualTo(id);
-      assertThat(Invocation.in(broker, "queue", "peek", "jobs", "--state", "dead").out())
-          .contains(id);
-      assertThat(Invocation.in(broker, "message", "retry", "jobs", id).err())
-          .contains("has no message");
-      JsonObject dead =
-          client
-              .call("vez.v1.VezAdmin/PeekMessages", "{'queue': 'jobs.dlq'}")
-              .getAsJsonArray("messages")
-              .get(0)
-              .getAsJsonObject();
-      assertThat(dead.get("errorPattern").getAsString()).isEqualTo("no user *");
-      String place = dead.get("place").getAsString();
-      assertThat(Invocation.in(broker, "message", "redrive", "jobs.dlq", place).out())
-          .isEqualTo("Redrove message " + id + "\n");
-      assertThat(Invocation.in(broker, "message", "delete", "jobs", id, "--yes").code()).isZero();
-      assertThat(Invocation.in(broker, "queue", "peek", "jobs").out()).contains("No messages");
-    }
+    assertThat(failNext("'permanent': {}")).isEqualTo(id);
+    assertThat(broker.invoke("queue", "peek", "jobs", "--state", "dead").out()).contains(id);
+    assertThat(broker.invoke("message", "retry", "jobs", id).err()).contains("has no message");
+    JsonObject dead =
+        client
+            .call("vez.v1.VezAdmin/PeekMessages", "{'queue': 'jobs.dlq'}")
+            .getAsJsonArray("messages")
+            .get(0)
+            .getAsJsonObject();
+    assertThat(dead.get("errorPattern").getAsString()).isEqualTo("no user *");
+    String place = dead.get("place").getAsString();
+    assertThat(broker.invoke("message", "redrive", "jobs.dlq", place).out())
+        .isEqualTo("Redrove message " + id + "\n");
+    assertThat(broker.invoke("message", "delete", "jobs", id, "--yes").code()).isZero();
+    assertThat(broker.invoke("queue", "peek", "jobs").out()).contains("No messages");
   }
 
   /** Returns the ID of the message. */
-  private static String failNext(ApiClient client, String verdict)
-      throws IOException, InterruptedException {
+  private static String failNext(String verdict) throws IOException, InterruptedException {
     JsonObject job = receive(client, "{'queue': 'jobs', 'waitMs': 20000}");
     client.call(
         SETTLE,
@@ -180,37 +169,33 @@ final class JsonApiIT {
 
   @Test
   void shouldStopAJobAndCancelATenant() throws IOException, InterruptedException {
-    try (VezServer server = start();
-        ApiClient client = new ApiClient(server.httpPort())) {
-      client.call(CREATE_QUEUE, "{'name': 'jobs'}");
-      client.call(
-          PUBLISH, "{'queue': 'jobs', 'messages': [{'tenant': 'acme'}, {'tenant': 'acme'}]}");
-      JsonObject job = receive(client, "{'queue': 'jobs', 'waitMs': 20000}");
-      String stop =
-          "{'queue': 'jobs', 'messageId': %s}".formatted(job.getAsJsonObject("message").get("id"));
-      String extend =
-          "{'queue': 'jobs', 'extends': [{'leaseId': %s, 'durationMs': 60000}]}"
-              .formatted(job.get("leaseId"));
-      assertThat(client.call(SETTLE, extend).toString()).contains("SETTLE_STATUS_SETTLED");
+    client.call(CREATE_QUEUE, "{'name': 'jobs'}");
+    client.call(PUBLISH, "{'queue': 'jobs', 'messages': [{'tenant': 'acme'}, {'tenant': 'acme'}]}");
+    JsonObject job = receive(client, "{'queue': 'jobs', 'waitMs': 20000}");
+    String stop =
+        "{'queue': 'jobs', 'messageId': %s}".formatted(job.getAsJsonObject("message").get("id"));
+    String extend =
+        "{'queue': 'jobs', 'extends': [{'leaseId': %s, 'durationMs': 60000}]}"
+            .formatted(job.get("leaseId"));
+    assertThat(client.call(SETTLE, extend).toString()).contains("SETTLE_STATUS_SETTLED");
 
-      client.call(STOP_JOB, stop);
-      assertThat(client.call(SETTLE, extend).toString()).contains("SETTLE_STATUS_CANCELLED");
+    client.call(STOP_JOB, stop);
+    assertThat(client.call(SETTLE, extend).toString()).contains("SETTLE_STATUS_CANCELLED");
 
-      assertThat(client.call(CANCEL_ALL, "{'queue': 'jobs', 'tenant': 'acme'}").toString())
-          .isEqualTo("{\"cancelled\":\"1\"}");
-      client.call(SETTLE, "{'queue': 'jobs', 'releases': [" + job.get("leaseId") + "]}");
-      assertThat(client.call(RECEIVE, "{'queue': 'jobs'}").size()).as("deliveries").isZero();
-      assertThat(client.post(STOP_JOB, stop).statusCode()).isEqualTo(404);
-      assertThat(client.post(STOP_JOB, "{'queue': 'jobs', 'messageId': '7'}").body())
-          .contains("invalid_argument", "message_id");
-      assertThat(client.post(CANCEL_ALL, "{'queue': 'jobs'}").body())
-          .contains("invalid_argument", "tenant");
-    }
+    assertThat(client.call(CANCEL_ALL, "{'queue': 'jobs', 'tenant': 'acme'}").toString())
+        .isEqualTo("{\"cancelled\":\"1\"}");
+    client.call(SETTLE, "{'queue': 'jobs', 'releases': [" + job.get("leaseId") + "]}");
+    assertThat(client.call(RECEIVE, "{'queue': 'jobs'}").size()).as("deliveries").isZero();
+    assertThat(client.post(STOP_JOB, stop).statusCode()).isEqualTo(404);
+    assertThat(client.post(STOP_JOB, "{'queue': 'jobs', 'messageId': '7'}").body())
+        .contains("invalid_argument", "message_id");
+    assertThat(client.post(CANCEL_ALL, "{'queue': 'jobs'}").body())
+        .contains("invalid_argument", "tenant");
   }
 
-  private static JsonObject receive(ApiClient client, String request)
+  private static JsonObject receive(ApiClient from, String request)
       throws IOException, InterruptedException {
-    JsonObject received = client.call(RECEIVE, request);
+    JsonObject received = from.call(RECEIVE, request);
     assertThat(received.has("deliveries")).isTrue();
     assertThat(received.getAsJsonArray("deliveries")).hasSize(1);
     return received.getAsJsonArray("deliveries").get(0).getAsJsonObject();
@@ -218,11 +203,10 @@ final class JsonApiIT {
 
   @Test
   void shouldNameTheProgramThatHasAMessage() throws IOException, InterruptedException {
-    try (VezServer server = start();
-        ApiClient client = new ApiClient(server.httpPort(), "User-Agent", "worker/1.0")) {
+    try (ApiClient program = new ApiClient(broker, "User-Agent", "worker/1.0")) {
       client.call(CREATE_QUEUE, "{'name': 'jobs'}");
       client.call(PUBLISH, "{'queue': 'jobs', 'messages': [{}]}");
-      receive(client, "{'queue': 'jobs', 'waitMs': 20000}");
+      receive(program, "{'queue': 'jobs', 'waitMs': 20000}");
 
       JsonObject peeked = client.call("vez.v1.VezAdmin/PeekMessages", "{'queue': 'jobs'}");
 
@@ -236,27 +220,20 @@ final class JsonApiIT {
   /** A worker sets the time of its retry by the end of the lease. */
   @Test
   void shouldEndALeaseEarlier() throws IOException, InterruptedException {
-    try (VezServer server = start();
-        ApiClient client = new ApiClient(server.httpPort())) {
-      client.call(CREATE_QUEUE, "{'name': 'jobs', 'config': {'visibilityTimeoutMs': 3600000}}");
-      client.call(PUBLISH, "{'queue': 'jobs', 'messages': [{}]}");
-      JsonObject first = receive(client, "{'queue': 'jobs', 'waitMs': 20000}");
-      client.call(
-          SETTLE,
-          "{'queue': 'jobs', 'extends': [{'leaseId': %s, 'durationMs': 1, 'exact': true}]}"
-              .formatted(first.get("leaseId")));
+    client.call(CREATE_QUEUE, "{'name': 'jobs', 'config': {'visibilityTimeoutMs': 3600000}}");
+    client.call(PUBLISH, "{'queue': 'jobs', 'messages': [{}]}");
+    JsonObject first = receive(client, "{'queue': 'jobs', 'waitMs': 20000}");
+    client.call(
+        SETTLE,
+        "{'queue': 'jobs', 'extends': [{'leaseId': %s, 'durationMs': 1, 'exact': true}]}"
+            .formatted(first.get("leaseId")));
 
-      JsonObject again = receive(client, "{'queue': 'jobs', 'waitMs': 20000}");
+    JsonObject again = receive(client, "{'queue': 'jobs', 'waitMs': 20000}");
 
-      assertThat(again.get("leaseId")).isNotEqualTo(first.get("leaseId"));
-      assertThat(
-              again
-                  .getAsJsonObject("message")
-                  .getAsJsonObject("metadata")
-                  .get("attempts")
-                  .getAsInt())
-          .isOne();
-    }
+    assertThat(again.get("leaseId")).isNotEqualTo(first.get("leaseId"));
+    assertThat(
+            again.getAsJsonObject("message").getAsJsonObject("metadata").get("attempts").getAsInt())
+        .isOne();
   }
 
   @ParameterizedTest
@@ -279,46 +256,38 @@ final class JsonApiIT {
   void shouldAnswerInvalidRequestsWithAClearError(
       String method, String json, int status, String code)
       throws IOException, InterruptedException {
-    try (VezServer server = start();
-        ApiClient client = new ApiClient(server.httpPort())) {
-      client.call(CREATE_QUEUE, "{'name': 'jobs'}");
+    client.call(CREATE_QUEUE, "{'name': 'jobs'}");
 
-      HttpResponse<String> response = client.post(method, json);
+    HttpResponse<String> response = client.post(method, json);
 
-      assertThat(response.statusCode()).as(response.body()).isEqualTo(status);
-      assertThat(response.body()).startsWith("{\"code\":\"" + code + "\",\"message\":\"");
-    }
+    assertThat(response.statusCode()).as(response.body()).isEqualTo(status);
+    assertThat(response.body()).startsWith("{\"code\":\"" + code + "\",\"message\":\"");
   }
 
   @Test
   void shouldNameTheFieldWithAValueOfTheWrongType() throws IOException, InterruptedException {
-    try (VezServer server = start();
-        ApiClient client = new ApiClient(server.httpPort())) {
-      assertThat(client.post(PUBLISH, "{'messages': [{'payload': 'hello'}]}").body())
-          .contains("\"messages.payload: binary data must be Base64-encoded");
-      assertThat(client.post(PUBLISH, "{'messages': [{}, {'tenant': 'a', 'delayMs': -1}]}").body())
-          .contains("\"messages.delay_ms: Out of range uint64");
-      assertThat(client.post(PUBLISH, "{'messages': [{'limits': {'llm': 1.5}}]}").body())
-          .contains("\"messages.limits: ");
-      assertThat(client.post(PUBLISH, "{'messages': [{'tenant': 'a', 'tenant': 'b'}]}").body())
-          .contains("duplicate name");
-      assertThat(client.post(PUBLISH, "{'messages': [{'name': 'send-mail'}]}").body())
-          .contains("use type for the kind of job, or uniqueKey");
-      assertThat(client.post("vez.v1.VezAdmin/Redrive?dryRun=true", "{}").body())
-          .contains("query parameters are not supported");
-      String deep = "{'queue': " + "[".repeat(20_000) + "]".repeat(20_000) + "}";
-      assertThat(client.post(PUBLISH, deep).statusCode()).isEqualTo(400);
-    }
+    assertThat(client.post(PUBLISH, "{'messages': [{'payload': 'hello'}]}").body())
+        .contains("\"messages.payload: binary data must be Base64-encoded");
+    assertThat(client.post(PUBLISH, "{'messages': [{}, {'tenant': 'a', 'delayMs': -1}]}").body())
+        .contains("\"messages.delay_ms: Out of range uint64");
+    assertThat(client.post(PUBLISH, "{'messages': [{'limits': {'llm': 1.5}}]}").body())
+        .contains("\"messages.limits: ");
+    assertThat(client.post(PUBLISH, "{'messages': [{'tenant': 'a', 'tenant': 'b'}]}").body())
+        .contains("duplicate name");
+    assertThat(client.post(PUBLISH, "{'messages': [{'name': 'send-mail'}]}").body())
+        .contains("use type for the kind of job, or uniqueKey");
+    assertThat(client.post("vez.v1.VezAdmin/Redrive?dryRun=true", "{}").body())
+        .contains("query parameters are not supported");
+    String deep = "{'queue': " + "[".repeat(20_000) + "]".repeat(20_000) + "}";
+    assertThat(client.post(PUBLISH, deep).statusCode()).isEqualTo(400);
   }
 
   /** Replacing the invalid bytes would give different tenants the same name. */
   @Test
   void shouldRejectABodyThatIsNotUtf8() throws IOException, InterruptedException {
-    try (VezServer server = start();
-        HttpClient http = HttpClient.newHttpClient()) {
+    try (HttpClient http = HttpClient.newHttpClient()) {
       HttpRequest request =
-          HttpRequest.newBuilder(
-                  URI.create("http://127.0.0.1:" + server.httpPort() + "/api/" + PUBLISH))
+          HttpRequest.newBuilder(URI.create(broker.httpUrl() + "/api/" + PUBLISH))
               .header("Content-Type", "application/json")
               .POST(
                   HttpRequest.BodyPublishers.ofString(
@@ -336,14 +305,14 @@ final class JsonApiIT {
    */
   @Test
   void shouldLimitTheSizeOfRequests() throws IOException, InterruptedException {
-    try (VezServer server = start("server.max_message_bytes=65536");
-        ApiClient client = new ApiClient(server.httpPort())) {
+    try (Broker small = BROKERS.create().withHttp().start("server.max_message_bytes=65536");
+        ApiClient api = new ApiClient(small)) {
       HttpResponse<String> values =
-          client.post(PUBLISH, "{'messages': [" + "{},".repeat(100_000) + "{}]}");
+          api.post(PUBLISH, "{'messages': [" + "{},".repeat(100_000) + "{}]}");
       assertThat(values.statusCode()).isEqualTo(400);
       assertThat(values.body()).contains("more than 100000 names and values");
 
-      HttpResponse<String> bytes = client.post(PUBLISH, " ".repeat(1 << 20));
+      HttpResponse<String> bytes = api.post(PUBLISH, " ".repeat(1 << 20));
       assertThat(bytes.statusCode()).isEqualTo(400);
       assertThat(bytes.body()).contains("the request body is larger than");
     }
@@ -353,8 +322,8 @@ final class JsonApiIT {
   @Test
   void shouldAnswerClientsThatFirstSendTheWholeRequest() throws IOException {
     byte[] body = new byte[8 << 20];
-    try (VezServer server = start("server.max_message_bytes=65536");
-        Socket socket = new Socket(InetAddress.getLoopbackAddress(), server.httpPort())) {
+    try (Broker small = BROKERS.create().withHttp().start("server.max_message_bytes=65536");
+        Socket socket = new Socket(InetAddress.getLoopbackAddress(), small.httpPort())) {
       OutputStream out = socket.getOutputStream();
       String head = "POST /api/" + PUBLISH + " HTTP/1.1\nHost: a\nContent-Type: application/json\n";
       out.write(
@@ -368,31 +337,27 @@ final class JsonApiIT {
 
   @Test
   void shouldAcceptOnlyJson() throws IOException, InterruptedException {
-    try (VezServer server = start();
-        ApiClient client = new ApiClient(server.httpPort())) {
-      assertThat(client.post(RECEIVE, "{}", "Content-Type", "text/plain").statusCode())
-          .isEqualTo(415);
-      assertThat(client.post(RECEIVE, "{}", "Content-Encoding", "gzip").statusCode())
-          .isEqualTo(415);
-      assertThat(client.get("/api/" + RECEIVE).statusCode()).isEqualTo(405);
-      assertThat(client.get("/other").statusCode()).isEqualTo(404);
-    }
+    assertThat(client.post(RECEIVE, "{}", "Content-Type", "text/plain").statusCode())
+        .isEqualTo(415);
+    assertThat(client.post(RECEIVE, "{}", "Content-Encoding", "gzip").statusCode()).isEqualTo(415);
+    assertThat(client.get("/api/" + RECEIVE).statusCode()).isEqualTo(405);
+    assertThat(client.get("/other").statusCode()).isEqualTo(404);
   }
 
   @Test
   void shouldRequireApiKeysAndRecordTheAddressOfTheClient()
       throws IOException, InterruptedException {
-    Path audit = folder.resolve("audit.log");
-    try (VezServer server = start("auth.bootstrap_apikey=" + KEY, "audit.file=" + audit);
-        ApiClient stranger = new ApiClient(server.httpPort());
-        ApiClient client = new ApiClient(server.httpPort(), "Authorization", "Bearer " + KEY)) {
+    Path audit = BROKERS.folder().resolve("calls.log");
+    try (Broker secured = BROKERS.create().withHttp().withApiKey().start("audit.file=" + audit);
+        ApiClient stranger = new ApiClient(secured);
+        ApiClient admin = ApiClient.withKey(secured, ROOT_KEY)) {
       HttpResponse<String> rejected = stranger.post(CREATE_QUEUE, "{'name': 'jobs'}");
       assertThat(rejected.statusCode()).isEqualTo(401);
       assertThat(rejected.body()).contains("\"reason\":\"UNAUTHENTICATED\"");
       assertThat(stranger.get("/health").statusCode()).isEqualTo(200);
       assertThat(stranger.get("/ready").statusCode()).isEqualTo(200);
 
-      client.call(CREATE_QUEUE, "{'name': 'jobs'}");
+      admin.call(CREATE_QUEUE, "{'name': 'jobs'}");
     }
     assertThat(Files.readString(audit))
         .containsPattern("\"event\":\"CreateQueue\",.*\"from\":\"/127.0.0.1:\\d+\"");
@@ -400,12 +365,12 @@ final class JsonApiIT {
 
   @Test
   void shouldRecordWhereAnInvalidApiKeyWasUsed() throws IOException, InterruptedException {
-    Path audit = folder.resolve("audit.log");
-    try (VezServer server = start("auth.bootstrap_apikey=" + KEY, "audit.file=" + audit);
+    Path audit = BROKERS.folder().resolve("rejections.log");
+    try (Broker secured = BROKERS.create().withHttp().withApiKey().start("audit.file=" + audit);
         HttpClient http = HttpClient.newHttpClient()) {
       for (String path : List.of("/api/" + CREATE_QUEUE, "/login", "/")) {
         http.send(
-            HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + server.httpPort() + path))
+            HttpRequest.newBuilder(URI.create(secured.httpUrl() + path))
                 .header(
                     "Content-Type",
                     path.equals("/") ? "application/x-amz-json-1.0" : "application/json")
@@ -424,33 +389,16 @@ final class JsonApiIT {
 
   /** The second node is not the leader, and relays the calls. */
   @Test
+  @Tag("ci")
   void shouldAnswerOnEveryNodeOfACluster() throws IOException, InterruptedException {
-    String[] common = {"cluster.enabled=true", "cluster.secret=" + GeneratedSecret.create()};
-    String first = "127.0.0.1:" + LoopbackPorts.free();
-    try (VezServer _ =
-            start(
-                common[0],
-                common[1],
-                "server.listen_addr=127.0.0.1:" + LoopbackPorts.free(),
-                "cluster.bind_addr=" + first);
-        VezServer second =
-            VezServer.start(
-                TestConfig.with(
-                    folder.resolve("second"),
-                    "http.listen_addr=127.0.0.1:0",
-                    "server.listen_addr=127.0.0.1:" + LoopbackPorts.free(),
-                    common[0],
-                    common[1],
-                    "cluster.node_id=2",
-                    "cluster.peers=" + first,
-                    "cluster.bind_addr=127.0.0.1:" + LoopbackPorts.free()));
-        ApiClient client = new ApiClient(second.httpPort())) {
-      client.call(CREATE_QUEUE, "{'name': 'jobs'}");
-      client.call(PUBLISH, "{'queue': 'jobs', 'messages': [{}]}");
-      JsonObject message = receive(client, "{'queue': 'jobs', 'waitMs': 20000}");
-      client.call(SETTLE, "{'queue': 'jobs', 'acks': [" + message.get("leaseId") + "]}");
+    Cluster cluster = BROKERS.cluster(2).each(Broker::withHttp).start();
+    try (ApiClient second = new ApiClient(cluster.node(2))) {
+      second.call(CREATE_QUEUE, "{'name': 'jobs'}");
+      second.call(PUBLISH, "{'queue': 'jobs', 'messages': [{}]}");
+      JsonObject message = receive(second, "{'queue': 'jobs', 'waitMs': 20000}");
+      second.call(SETTLE, "{'queue': 'jobs', 'acks': [" + message.get("leaseId") + "]}");
 
-      assertThat(client.call(GET_STATS, "{'queue': 'jobs'}").has("depth")).isFalse();
+      assertThat(second.call(GET_STATS, "{'queue': 'jobs'}").has("depth")).isFalse();
     }
   }
 }

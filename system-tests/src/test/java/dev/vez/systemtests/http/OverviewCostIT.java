@@ -3,21 +3,18 @@ package dev.vez.systemtests.http;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.gson.JsonObject;
-import dev.vez.cli.demo.LoopbackPorts;
-import dev.vez.systemtests.harness.BrokerProcess;
-import dev.vez.systemtests.harness.BrokerSpec;
+import dev.vez.systemtests.harness.Broker;
+import dev.vez.systemtests.harness.Brokers;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Ten viewers keep the overview of 5,000 queues open, each of which has a problem. */
-@Tag("soak")
+@Tag("timing")
 @Timeout(600)
 final class OverviewCostIT {
 
@@ -28,16 +25,12 @@ final class OverviewCostIT {
   /** As in the console. */
   private static final Duration REFRESH = Duration.ofSeconds(2);
 
-  @TempDir private Path folder;
+  @RegisterExtension final Brokers brokers = new Brokers();
 
   @Test
   void shouldCostLessThanFivePercentOfACore() throws IOException, InterruptedException {
-    int port = LoopbackPorts.free();
-    BrokerSpec spec =
-        BrokerSpec.in(folder)
-            .withSettings(Map.of("http.listen_addr", "\"127.0.0.1:" + port + "\""));
-    try (BrokerProcess broker = BrokerProcess.startServing(spec, Duration.ofMinutes(1));
-        ApiClient client = new ApiClient(port)) {
+    Broker broker = brokers.create().withHttp().asProcess("-Xmx1g").start();
+    try (ApiClient client = new ApiClient(broker)) {
       for (int i = 0; i < QUEUES; i++) {
         client.call(ApiClient.CREATE_QUEUE, "{'name': 'q%d'}".formatted(i));
         client.call(ApiClient.PUBLISH, "{'queue': 'q%d', 'messages': [{}]}".formatted(i));
@@ -67,7 +60,11 @@ final class OverviewCostIT {
     }
   }
 
-  private static Duration cpuTime(BrokerProcess broker) {
-    return ProcessHandle.of(broker.pid()).orElseThrow().info().totalCpuDuration().orElseThrow();
+  private static Duration cpuTime(Broker broker) {
+    return ProcessHandle.of(broker.process().pid())
+        .orElseThrow()
+        .info()
+        .totalCpuDuration()
+        .orElseThrow();
   }
 }

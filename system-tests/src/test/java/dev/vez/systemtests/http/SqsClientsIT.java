@@ -1,15 +1,17 @@
 package dev.vez.systemtests.http;
 
+import static dev.vez.systemtests.harness.Broker.ROOT_KEY;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import dev.vez.app.server.TestConfig;
-import dev.vez.app.server.VezServer;
 import dev.vez.ports.runtime.Conditions;
+import dev.vez.systemtests.harness.Broker;
+import dev.vez.systemtests.harness.Brokers;
+import dev.vez.systemtests.harness.Cluster;
 import dev.vez.systemtests.harness.Programs;
+import dev.vez.systemtests.harness.TestCertificates;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -21,23 +23,16 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
-import software.amazon.awssdk.auth.credentials.AwsSessionCredentials;
-import software.amazon.awssdk.http.urlconnection.UrlConnectionHttpClient;
-import software.amazon.awssdk.regions.Region;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import software.amazon.awssdk.services.sqs.SqsClient;
 
 /**
  * Runs the programs in {@code examples/sqs}, which use unmodified libraries for Amazon SQS. {@code
  * .ci/run install} installs what they need.
  */
-@Tag("long")
 @Timeout(300)
 final class SqsClientsIT {
 
@@ -51,61 +46,48 @@ final class SqsClientsIT {
   /** A proxy that does not exist, so that Python and OpenTofu cannot fall back to Amazon. */
   private static final String NO_NETWORK = "http://127.0.0.1:1";
 
-  @TempDir private Path folder;
+  @RegisterExtension final Brokers brokers = new Brokers();
 
-  private final List<AutoCloseable> started = new ArrayList<>();
   private final Map<String, String> environment = new HashMap<>();
 
   @SuppressWarnings("NullAway.Init") // by start
   private SqsClient admin;
 
   /** A consume-only key for a standalone broker; the bootstrap key in a cluster. */
-  private String workerKey = SecureCluster.KEY;
-
-  @AfterEach
-  void stop() throws Exception {
-    for (AutoCloseable each : started.reversed()) {
-      each.close();
-    }
-  }
+  private String workerKey = ROOT_KEY;
 
   /** Starts a standalone broker, or a cluster with TLS whose follower the clients use. */
   private void start(boolean isCluster) throws IOException, InterruptedException {
     if (isCluster) {
-      SecureCluster cluster = new SecureCluster(Files.createDirectory(folder.resolve("cluster")));
-      started.add(cluster);
-      admin = cluster.client(1);
-      environment.put("VEZ_URL", cluster.url(2));
-      environment.put("AWS_CA_BUNDLE", cluster.authorityFile().toString());
-      environment.put("NODE_EXTRA_CA_CERTS", cluster.authorityFile().toString());
+      Cluster cluster =
+          brokers.cluster(3).each(node -> node.withHttp().withTls().withApiKey()).start();
+      admin = brokers.closeLater(Sqs.client(cluster.node(1), ROOT_KEY));
+      environment.put("VEZ_URL", cluster.node(2).httpUrl());
+      environment.put("AWS_CA_BUNDLE", TestCertificates.AUTHORITY.toString());
+      environment.put("NODE_EXTRA_CA_CERTS", TestCertificates.AUTHORITY.toString());
     } else {
-      VezServer server =
-          VezServer.start(
-              TestConfig.with(
-                  folder.resolve("data"),
-                  "http.listen_addr=127.0.0.1:0",
-                  "auth.bootstrap_apikey=" + SecureCluster.KEY));
-      started.add(server);
-      String url = "http://127.0.0.1:" + server.httpPort();
-      environment.put("VEZ_URL", url);
-      admin =
-          SqsClient.builder()
-              .endpointOverride(URI.create(url))
-              .region(Region.US_EAST_1)
-              .credentialsProvider(() -> AwsSessionCredentials.create("a", "a", SecureCluster.KEY))
-              .httpClientBuilder(UrlConnectionHttpClient.builder())
-              .build();
-      try (ApiClient api =
-          new ApiClient(server.httpPort(), "Authorization", "Bearer " + SecureCluster.KEY)) {
+      Broker broker = brokers.create().withHttp().withApiKey().start();
+      admin = brokers.closeLater(Sqs.client(broker, ROOT_KEY));
+      environment.put("VEZ_URL", broker.httpUrl());
+      try (ApiClient api = ApiClient.withKey(broker, ROOT_KEY)) {
         workerKey = api.createApiKey("consume", "*");
       }
     }
-    started.add(admin);
   }
 
-  @ParameterizedTest
-  @ValueSource(booleans = {false, true})
-  void shouldServeTheJavaScriptSdk(boolean isCluster) throws Exception {
+  @Test
+  @Tag("ci")
+  void shouldServeTheJavaScriptSdk() throws Exception {
+    serveTheJavaScriptSdk(/* isCluster= */ false);
+  }
+
+  @Test
+  @Tag("clients")
+  void shouldServeTheJavaScriptSdkInACluster() throws Exception {
+    serveTheJavaScriptSdk(/* isCluster= */ true);
+  }
+
+  private void serveTheJavaScriptSdk(boolean isCluster) throws Exception {
     assumeNodeModules();
     start(isCluster);
     admin.createQueue(it -> it.queueName("jobs"));
@@ -120,6 +102,7 @@ final class SqsClientsIT {
   }
 
   @Test
+  @Tag("clients")
   void shouldCountEveryMessageOfTheFailedBatchesOfSqsConsumer() throws Exception {
     assumeNodeModules();
     assertFailedJobsRunTwice("node", example("worker.mjs"), "jobs");
@@ -131,15 +114,26 @@ final class SqsClientsIT {
   }
 
   @Test
+  @Tag("clients")
   void shouldCountEveryExceptionOfASpringListener() throws Exception {
     assumeTrue(Files.exists(SPRING), "requires mvn package in examples/sqs/spring");
     String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
     assertFailedJobsRunTwice(java, "-XX:TieredStopAtLevel=1", "-jar", SPRING.toString());
   }
 
-  @ParameterizedTest
-  @ValueSource(booleans = {false, true})
-  void shouldServeBoto3(boolean isCluster) throws Exception {
+  @Test
+  @Tag("ci")
+  void shouldServeBoto3() throws Exception {
+    serveBoto3(/* isCluster= */ false);
+  }
+
+  @Test
+  @Tag("clients")
+  void shouldServeBoto3InACluster() throws Exception {
+    serveBoto3(/* isCluster= */ true);
+  }
+
+  private void serveBoto3(boolean isCluster) throws Exception {
     String python = python("boto3", /* isRecent= */ isCluster);
     start(isCluster);
     run(
@@ -167,10 +161,20 @@ final class SqsClientsIT {
     assertQuietTenantGoesFirst(python, example("worker.py"), "jobs");
   }
 
+  @Test
+  @Tag("ci")
+  void shouldServeTheTenantsOfCelery() throws Exception {
+    serveTheTenantsOfCelery(/* isCluster= */ false);
+  }
+
+  @Test
+  @Tag("clients")
+  void shouldServeTheTenantsOfCeleryInACluster() throws Exception {
+    serveTheTenantsOfCelery(/* isCluster= */ true);
+  }
+
   /** Celery creates the queue itself. */
-  @ParameterizedTest
-  @ValueSource(booleans = {false, true})
-  void shouldServeTheTenantsOfCelery(boolean isCluster) throws Exception {
+  private void serveTheTenantsOfCelery(boolean isCluster) throws Exception {
     String python = python("celery", /* isRecent= */ !isCluster);
     start(isCluster);
     run(
@@ -199,14 +203,15 @@ final class SqsClientsIT {
 
   /** The provider waits until it has read back the attributes of each queue for 25 seconds. */
   @Test
+  @Tag("clients")
   void shouldLetOpenTofuCreateQueuesAndFindNoChanges() throws Exception {
     Programs.assumeInstalled("tofu");
     Path plugins = Programs.find("tofu").orElseThrow().resolveSibling("../plugins").normalize();
     assumeTrue(Files.exists(plugins), "requires terraform-provider-aws from conda-forge");
     start(/* isCluster= */ false);
-    Files.copy(EXAMPLES.resolve("opentofu/main.tf"), folder.resolve("main.tf"));
+    Files.copy(EXAMPLES.resolve("opentofu/main.tf"), brokers.folder().resolve("main.tf"));
     environment.put("TF_VAR_vez_url", environment.get("VEZ_URL"));
-    environment.put("TF_VAR_vez_api_key", SecureCluster.KEY);
+    environment.put("TF_VAR_vez_api_key", ROOT_KEY);
 
     run("tofu", "init", "-no-color", "-plugin-dir=" + plugins);
     run("tofu", "apply", "-no-color", "-auto-approve");
@@ -305,7 +310,7 @@ final class SqsClientsIT {
 
   private String output() {
     try {
-      return Files.readString(folder.resolve("output"));
+      return Files.readString(brokers.folder().resolve("output"));
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
@@ -316,16 +321,16 @@ final class SqsClientsIT {
   }
 
   private void run(String... command) throws IOException, InterruptedException {
-    assertThat(launch(SecureCluster.KEY, command).waitFor()).as(this::output).isZero();
+    assertThat(launch(ROOT_KEY, command).waitFor()).as(this::output).isZero();
   }
 
   /** The program gets no AWS settings of the user. */
   private Process launch(String apiKey, String... command) throws IOException {
     ProcessBuilder builder =
         new ProcessBuilder(command)
-            .directory(folder.toFile())
+            .directory(brokers.folder().toFile())
             .redirectErrorStream(true)
-            .redirectOutput(folder.resolve("output").toFile());
+            .redirectOutput(brokers.folder().resolve("output").toFile());
     Map<String, String> variables = builder.environment();
     variables.keySet().retainAll(List.of("PATH"));
     variables.putAll(environment);
@@ -334,7 +339,7 @@ final class SqsClientsIT {
             "VEZ_API_KEY",
             apiKey,
             "HOME",
-            folder.toString(),
+            brokers.folder().toString(),
             "http_proxy",
             NO_NETWORK,
             "https_proxy",
@@ -348,7 +353,7 @@ final class SqsClientsIT {
             "PYTHONDONTWRITEBYTECODE",
             "1"));
     Process process = builder.start();
-    started.add(
+    brokers.closeLater(
         () -> {
           process.descendants().forEach(ProcessHandle::destroyForcibly);
           process.destroyForcibly().waitFor();

@@ -1,28 +1,25 @@
 package dev.vez.systemtests.http;
 
+import static dev.vez.systemtests.harness.Broker.ROOT_KEY;
+import static dev.vez.systemtests.server.Answers.join;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
-import dev.vez.app.server.TestConfig;
-import dev.vez.app.server.VezServer;
 import dev.vez.ports.runtime.Conditions;
 import dev.vez.protos.fila.v1.EnqueueRequest;
 import dev.vez.protos.fila.v1.FilaServiceGrpc;
 import dev.vez.protos.vez.v1.NewMessage;
-import io.grpc.Grpc;
-import io.grpc.InsecureChannelCredentials;
-import io.grpc.ManagedChannel;
-import io.grpc.Metadata;
-import io.grpc.stub.MetadataUtils;
+import dev.vez.systemtests.harness.Broker;
+import dev.vez.systemtests.harness.Brokers;
+import dev.vez.systemtests.harness.TestClient;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse.BodyHandlers;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -32,19 +29,15 @@ import java.util.stream.Stream;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import software.amazon.awssdk.auth.credentials.AwsSessionCredentials;
-import software.amazon.awssdk.auth.credentials.StaticCredentialsProvider;
 import software.amazon.awssdk.core.SdkBytes;
 import software.amazon.awssdk.core.exception.SdkServiceException;
-import software.amazon.awssdk.http.urlconnection.UrlConnectionHttpClient;
-import software.amazon.awssdk.regions.Region;
 import software.amazon.awssdk.services.sqs.SqsClient;
 import software.amazon.awssdk.services.sqs.model.BatchResultErrorEntry;
 import software.amazon.awssdk.services.sqs.model.DeleteMessageBatchRequestEntry;
@@ -66,48 +59,35 @@ import software.amazon.awssdk.services.sqs.model.UnsupportedOperationException;
 
 /** Uses a broker with the AWS SDK for Java, which also checks the digests of all messages. */
 @Timeout(120)
-@Tag("long")
 final class SqsIT {
 
-  private static final String KEY = "a-bootstrap-key-of-more-than-32-characters";
   private static final String ARN = "arn:aws:sqs:us-east-1:000000000000:";
   private static final String FIRST_RECEIVE = "ApproximateFirstReceiveTimestamp";
   private static final String SHA_256_OF_A =
       "ca978112ca1bbdcafac231b39a23dc4da786eff8147c4e72b9807785afee48bb";
 
-  @TempDir private Path folder;
+  @RegisterExtension static final Brokers BROKERS = new Brokers();
 
-  @SuppressWarnings("NullAway.Init") // before each test
-  private VezServer server;
+  private static Broker broker;
+  private static SqsClient client;
 
-  @SuppressWarnings("NullAway.Init")
-  private SqsClient client;
-
-  @BeforeEach
-  void start() {
-    server =
-        VezServer.start(
-            TestConfig.with(
-                folder.resolve("data"),
-                "http.listen_addr=127.0.0.1:0",
-                "auth.bootstrap_apikey=" + KEY));
-    client = client(KEY);
+  @BeforeAll
+  static void start() {
+    broker = BROKERS.create().withHttp().withApiKey().start();
+    client = BROKERS.closeLater(client(ROOT_KEY));
   }
 
   @AfterEach
-  void stop() {
-    client.close();
-    server.close();
+  void deleteQueues() {
+    for (var queue : join(broker.client().listQueues()).getQueuesList()) {
+      if (!queue.getName().endsWith(".dlq")) {
+        join(broker.client().deleteQueue(queue.getName()));
+      }
+    }
   }
 
-  private SqsClient client(String apiKey) {
-    return SqsClient.builder()
-        .endpointOverride(URI.create("http://127.0.0.1:" + server.httpPort()))
-        .region(Region.US_EAST_1)
-        .credentialsProvider(
-            StaticCredentialsProvider.create(AwsSessionCredentials.create("any", "any", apiKey)))
-        .httpClientBuilder(UrlConnectionHttpClient.builder())
-        .build();
+  private static SqsClient client(String apiKey) {
+    return Sqs.client(broker, apiKey);
   }
 
   private String createQueue(String name, Map<QueueAttributeName, String> attributes) {
@@ -126,10 +106,20 @@ final class SqsIT {
         .messages();
   }
 
+  /** Uses long polls, because a busy broker may answer a short poll without its messages. */
+  private List<Message> receiveExactly(String url, int count) {
+    List<Message> messages = new ArrayList<>();
+    while (messages.size() < count) {
+      List<Message> more = receive(url, 20);
+      assertThat(more).as("messages after %s", messages).isNotEmpty();
+      messages.addAll(more);
+    }
+    assertThat(messages).hasSize(count);
+    return messages;
+  }
+
   private Message receiveOne(String url) {
-    List<Message> messages = receive(url, 20);
-    assertThat(messages).hasSize(1);
-    return messages.getFirst();
+    return receiveExactly(url, 1).getFirst();
   }
 
   @Test
@@ -252,8 +242,7 @@ final class SqsIT {
         });
 
     assertThat(received).hasSize(20);
-    assertThat(receive(dead, 0))
-        .hasSize(10)
+    assertThat(receiveExactly(dead, 10))
         .allSatisfy(
             each ->
                 assertThat(each.attributesAsStrings())
@@ -271,7 +260,7 @@ final class SqsIT {
 
     Message last = first;
     for (int count = 2; count <= 25; count++) {
-      last = receive(url, 0).getFirst();
+      last = receiveOne(url);
       assertThat(last.attributesAsStrings())
           .containsEntry("ApproximateReceiveCount", Integer.toString(count))
           .containsEntry("SentTimestamp", first.attributesAsStrings().get("SentTimestamp"))
@@ -439,11 +428,10 @@ final class SqsIT {
     String ofAcme = sendOnce(grouped, "acme", null, "a");
     assertThat(sendOnce(grouped, "acme", SHA_256_OF_A, "b")).isEqualTo(ofAcme);
     assertThat(sendOnce(grouped, "zenith", null, "a")).isNotEqualTo(ofAcme);
-    assertThat(receive(grouped, 0))
+    assertThat(receiveExactly(grouped, 2))
         .extracting(Message::attributesAsStrings)
         .allSatisfy(it -> assertThat(it).containsEntry("MessageDeduplicationId", SHA_256_OF_A))
         .extracting(it -> Long.parseLong(it.getOrDefault("SequenceNumber", "")))
-        .hasSize(2)
         .isSorted()
         .doesNotHaveDuplicates();
   }
@@ -484,10 +472,11 @@ final class SqsIT {
 
   /** The fastest of several polls, because the machine may be busy. */
   @Test
+  @Tag("timing")
   void shouldAnswerAShortPollAtOnceIfNothingCanBeDelivered() {
     String blocked = createQueue("jobs.fifo", Map.of());
     send(blocked, "acme", 2);
-    receiveOne(blocked);
+    assertThat(receive(blocked, 0)).as("a short poll while a message is pending").hasSize(1);
 
     for (String url : List.of(createQueue("empty", Map.of()), blocked)) {
       long fastest = Long.MAX_VALUE;
@@ -512,7 +501,11 @@ final class SqsIT {
             (pattern, count) ->
                 assertThat(
                         client
-                            .receiveMessage(it -> it.queueUrl(url).messageAttributeNames(pattern))
+                            .receiveMessage(
+                                it ->
+                                    it.queueUrl(url)
+                                        .waitTimeSeconds(20)
+                                        .messageAttributeNames(pattern))
                             .messages()
                             .getFirst()
                             .messageAttributes())
@@ -587,7 +580,7 @@ final class SqsIT {
     try (SqsClient admin = client(apiKey("admin", "app.*"))) {
       String url = admin.createQueue(it -> it.queueName("app.fifo")).queueUrl();
       send(url, "acme", 2);
-      assertThat(receive(url, 0)).hasSize(1);
+      receiveOne(url);
       assertError(
           "AccessDenied",
           () -> admin.createQueue(it -> it.queueName("app.x").attributes(redrive("failed", 1))));
@@ -596,7 +589,7 @@ final class SqsIT {
   }
 
   private String apiKey(String kind, String pattern) throws IOException, InterruptedException {
-    try (ApiClient admin = api(KEY)) {
+    try (ApiClient admin = api(ROOT_KEY)) {
       return admin.createApiKey(kind, pattern);
     }
   }
@@ -694,7 +687,7 @@ final class SqsIT {
 
   @Test
   void shouldNotTakeAQueueWithoutOrderForAFifoQueue() throws Exception {
-    try (ApiClient admin = api(KEY)) {
+    try (ApiClient admin = api(ROOT_KEY)) {
       admin.call("vez.v1.VezAdmin/Declare", "{'target': {'queue': 'jobs.fifo'}, 'settings': {}}");
     }
 
@@ -720,7 +713,7 @@ final class SqsIT {
       HttpRequest request =
           HttpRequest.newBuilder(URI.create(url))
               .header("X-Amz-Target", "AmazonSQS.SendMessage")
-              .header("X-Amz-Security-Token", KEY)
+              .header("X-Amz-Security-Token", ROOT_KEY)
               .header("Content-Type", "application/x-amz-json-1.0")
               .POST(BodyPublishers.ofString(message.replace('\'', '"')))
               .build();
@@ -746,7 +739,7 @@ final class SqsIT {
       HttpRequest request =
           HttpRequest.newBuilder(URI.create(url))
               .header("X-Amz-Target", "AmazonSQS.SendMessageBatch")
-              .header("X-Amz-Security-Token", KEY)
+              .header("X-Amz-Security-Token", ROOT_KEY)
               .header("Content-Type", "application/x-amz-json-1.0")
               .POST(BodyPublishers.ofString(batch))
               .build();
@@ -794,7 +787,7 @@ final class SqsIT {
         it ->
             it.queueUrl(url).attributes(Map.of(QueueAttributeName.MESSAGE_RETENTION_PERIOD, "60")));
 
-    try (ApiClient admin = api(KEY)) {
+    try (ApiClient admin = api(ROOT_KEY)) {
       JsonObject declared =
           admin
               .call("vez.v1.VezAdmin/GetSettings", "{'queue': 'jobs.fifo'}")
@@ -818,12 +811,12 @@ final class SqsIT {
 
   @Test
   void shouldConfineABoundKeyToItsTenantInEveryProtocol() throws Exception {
-    String url = createQueue("jobs.fifo", Map.of());
+    String url = createQueue("bound.fifo", Map.of());
     String key;
-    try (ApiClient admin = api(KEY)) {
+    try (ApiClient admin = api(ROOT_KEY)) {
       admin.call(
           "vez.v1.VezAdmin/Override",
-          "{'target': {'queue': 'jobs.fifo'}, 'settings': {'sharedLimits': ['customer:{tenant}']}}");
+          "{'target': {'queue': 'bound.fifo'}, 'settings': {'sharedLimits': ['customer:{tenant}']}}");
       JsonObject created =
           admin.call("vez.v1.VezAdmin/CreateApiKey", "{'name': 'customer', 'tenant': 'acme'}");
       key = created.get("key").getAsString();
@@ -878,41 +871,31 @@ final class SqsIT {
       }
     }
     try (ApiClient acme = api(key)) {
-      acme.call("fila.v1.FilaService/Enqueue", "{'queue': 'jobs.fifo'}");
+      acme.call("fila.v1.FilaService/Enqueue", "{'queue': 'bound.fifo'}");
       assertThat(
               acme.call(
                       "vez.v1.VezService/PublishMessages",
-                      "{'queue': 'jobs.fifo', 'messages': [{'tenant': 'zenith'}]}")
+                      "{'queue': 'bound.fifo', 'messages': [{'tenant': 'zenith'}]}")
                   .toString())
           .contains("bound to the tenant");
     }
     // The fields 11 and 12 would be the tenant and the limits in vez.v1.
-    Metadata authorization = new Metadata();
-    authorization.put(
-        Metadata.Key.of("authorization", Metadata.ASCII_STRING_MARSHALLER), "Bearer " + key);
-    ManagedChannel channel =
-        Grpc.newChannelBuilderForAddress(
-                "127.0.0.1", server.port(), InsecureChannelCredentials.create())
-            .build();
-    try {
+    try (TestClient acme = TestClient.of(broker.address(), broker.options().withApiKey(key))) {
       byte[] forged =
           NewMessage.newBuilder()
               .setTenant("zenith")
               .putLimits("customer:zenith", 9)
               .build()
               .toByteArray();
-      var _ =
-          FilaServiceGrpc.newBlockingStub(channel)
-              .withInterceptors(MetadataUtils.newAttachHeadersInterceptor(authorization))
-              .enqueue(EnqueueRequest.parseFrom(forged).toBuilder().setQueue("jobs.fifo").build());
-    } finally {
-      channel.shutdownNow();
+      EnqueueRequest request =
+          EnqueueRequest.parseFrom(forged).toBuilder().setQueue("bound.fifo").build();
+      join(acme.call(FilaServiceGrpc.getEnqueueMethod(), request));
     }
 
-    try (ApiClient admin = api(KEY)) {
+    try (ApiClient admin = api(ROOT_KEY)) {
       assertThat(
               admin
-                  .call("vez.v1.VezAdmin/PeekMessages", "{'queue': 'jobs.fifo'}")
+                  .call("vez.v1.VezAdmin/PeekMessages", "{'queue': 'bound.fifo'}")
                   .getAsJsonArray("messages"))
           .extracting(each -> each.getAsJsonObject().getAsJsonObject("message"))
           .extracting(
@@ -929,6 +912,6 @@ final class SqsIT {
   }
 
   private ApiClient api(String apiKey) {
-    return new ApiClient(server.httpPort(), "Authorization", "Bearer " + apiKey);
+    return ApiClient.withKey(broker, apiKey);
   }
 }

@@ -7,12 +7,9 @@ import static dev.vez.systemtests.http.ApiClient.RECEIVE;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.gson.JsonObject;
-import dev.vez.app.server.TestConfig;
-import dev.vez.app.server.VezServer;
-import dev.vez.cli.demo.LoopbackPorts;
 import dev.vez.ports.runtime.Conditions;
-import dev.vez.systemtests.harness.BrokerProcess;
-import dev.vez.systemtests.harness.BrokerSpec;
+import dev.vez.systemtests.harness.Broker;
+import dev.vez.systemtests.harness.Brokers;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -28,14 +25,13 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** HTTP clients that wait for messages. */
 @Timeout(180)
@@ -44,19 +40,20 @@ final class WaitingClientsIT {
   private static final int CLIENTS = 3_000;
   private static final String WAIT = "{\"queue\": \"jobs\", \"waitMs\": 20000}";
 
-  @TempDir private Path folder;
+  @RegisterExtension final Brokers brokers = new Brokers();
 
   @Test
   void shouldLeaveNoMessageWithAClientThatHasDisconnected()
       throws IOException, InterruptedException {
-    try (VezServer server = start();
-        ApiClient client = new ApiClient(server.httpPort())) {
+    Broker broker = brokers.create().withHttp().start();
+    try (ApiClient client = new ApiClient(broker)) {
       client.call(CREATE_QUEUE, "{'name': 'jobs'}");
-      try (Socket _ = waiting(server.httpPort())) {
+      try (Socket _ = waiting(broker)) {
         Conditions.await(() -> consumers(client) == 1);
       }
+      // The long poll would end by itself after 20 seconds.
       Conditions.await(
-          "the broker to notice", Duration.ofSeconds(10), () -> consumers(client) == 0);
+          "the broker to notice", Duration.ofSeconds(15), () -> consumers(client) == 0);
 
       client.call(PUBLISH, "{'queue': 'jobs', 'messages': [{}]}");
 
@@ -66,13 +63,13 @@ final class WaitingClientsIT {
 
   @Test
   void shouldAnswerWaitingClientsWhenTheBrokerStops() throws IOException, InterruptedException {
-    VezServer server = start();
-    try (ApiClient client = new ApiClient(server.httpPort())) {
+    Broker broker = brokers.create().withHttp().start();
+    try (ApiClient client = new ApiClient(broker)) {
       client.call(CREATE_QUEUE, "{'name': 'jobs'}");
       CompletableFuture<HttpResponse<String>> waiting = client.start(RECEIVE, WAIT);
       Conditions.await(() -> consumers(client) == 1);
 
-      server.close();
+      broker.stop();
 
       assertThat(waiting.join().statusCode()).isEqualTo(503);
       assertThat(waiting.join().body()).contains("\"reason\":\"DRAINING\"");
@@ -81,28 +78,20 @@ final class WaitingClientsIT {
 
   /** They need few threads, and each gets a message. */
   @Test
-  @Tag("long")
+  @Tag("timing")
   void shouldLetThousandsOfClientsWait() throws IOException, InterruptedException {
-    int port = LoopbackPorts.free();
-    BrokerSpec spec =
-        BrokerSpec.in(folder)
-            .withJvmFlags("-Xmx384m")
-            .withSettings(
-                Map.of(
-                    "http.listen_addr",
-                    "\"127.0.0.1:" + port + '"',
-                    "limits.connections_max",
-                    "6000"));
+    Broker broker =
+        brokers.create().withHttp().asProcess("-Xmx384m").start("limits.connections_max=6000");
     List<Socket> sockets = new ArrayList<>();
-    try (BrokerProcess broker = BrokerProcess.startServing(spec, Duration.ofMinutes(1));
-        ApiClient client = new ApiClient(port)) {
+    try (ApiClient client = new ApiClient(broker)) {
       client.call(CREATE_QUEUE, "{'name': 'jobs'}");
       for (int i = 0; i < CLIENTS; i++) {
-        sockets.add(waiting(port));
+        sockets.add(brokers.closeLater(waiting(broker)));
       }
       Conditions.await(
           "all clients to wait", Duration.ofSeconds(15), () -> consumers(client) == CLIENTS);
-      try (Stream<Path> threads = Files.list(Path.of("/proc/" + broker.pid() + "/task"))) {
+      try (Stream<Path> threads =
+          Files.list(Path.of("/proc/" + broker.process().pid() + "/task"))) {
         assertThat(threads).hasSizeLessThan(100);
       }
 
@@ -119,20 +108,12 @@ final class WaitingClientsIT {
         received.add(messageId(socket));
       }
       assertThat(received).hasSize(CLIENTS);
-    } finally {
-      for (Socket socket : sockets) {
-        socket.close();
-      }
     }
   }
 
-  private VezServer start() {
-    return VezServer.start(TestConfig.with(folder.resolve("data"), "http.listen_addr=127.0.0.1:0"));
-  }
-
   /** Opens a connection, and waits for a message over it. */
-  private static Socket waiting(int port) throws IOException {
-    Socket socket = new Socket(InetAddress.getLoopbackAddress(), port);
+  private static Socket waiting(Broker broker) throws IOException {
+    Socket socket = new Socket(InetAddress.getLoopbackAddress(), broker.httpPort());
     String request =
         "POST /api/%s HTTP/1.1\r\nHost: localhost\r\nContent-Type: application/json\r\nContent-Length: %d\r\n\r\n%s"
             .formatted(RECEIVE, WAIT.length(), WAIT);

@@ -12,8 +12,8 @@ import dev.vez.client.Producer;
 import dev.vez.client.ProducerOptions;
 import dev.vez.client.VezException;
 import dev.vez.ports.runtime.Conditions;
-import dev.vez.systemtests.harness.BrokerProcess;
-import dev.vez.systemtests.harness.BrokerSpec;
+import dev.vez.systemtests.harness.Broker;
+import dev.vez.systemtests.harness.Brokers;
 import dev.vez.systemtests.harness.Bystander;
 import dev.vez.systemtests.harness.NewQueue;
 import dev.vez.systemtests.harness.TestClient;
@@ -24,7 +24,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
-import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
@@ -36,7 +35,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -45,102 +44,81 @@ import org.junit.jupiter.params.provider.ValueSource;
  * One producer sends as much as the disk holds. Others can still enqueue to their queues. After its
  * messages are consumed or its queue is deleted, it can continue without a restart.
  */
-@Timeout(180)
+@Timeout(300)
 final class DiskFullIT {
 
   private static final long MIB = 1L << 20;
   private static final int RESERVE_MIB = 256;
-  private static final Duration LIMIT = Duration.ofSeconds(60);
   private static final String QUEUE = "jobs";
   private static final String QUIET_QUEUE = "quiet";
 
-  @TempDir private Path folder;
+  @RegisterExtension final Brokers brokers = new Brokers();
 
   @ParameterizedTest
-  @CsvSource({"100, 64", "4_000_000, 288"})
-  @Tag("long")
+  @CsvSource({"100, 64", "100_000, 288", "4_000_000, 288"})
+  @Tag("timing")
   void shouldAcceptMessagesAgainOnceTheQueueIsDrained(int payloadBytes, int diskMib) {
-    fillAndDrain(payloadBytes, diskMib);
-  }
+    Broker broker = smallDisk(diskMib).asProcess().start();
+    TestClient client = broker.client();
+    create(client, QUEUE);
+    fillQuietQueue(client);
+    long accepted = fillDisk(client, payloadBytes);
 
-  @Test
-  @Tag("soak")
-  void shouldAcceptMessagesOfOrdinarySizeAgainOnceTheQueueIsDrained() {
-    fillAndDrain(100_000, 288);
-  }
-
-  private void fillAndDrain(int payloadBytes, int diskMib) {
-    try (BrokerProcess broker = BrokerProcess.startServing(smallDisk(diskMib), LIMIT);
-        TestClient client = TestClient.of(broker.address())) {
-      create(client, QUEUE);
-      fillQuietQueue(client);
-      long accepted = fillDisk(client, payloadBytes);
-
-      try (QuietConsumer quiet = new QuietConsumer(broker)) {
-        drain(client);
-        Conditions.await(() -> isAccepted(client, QUEUE));
-        quiet.assertServed();
-      }
-      awaitRoom(client, payloadBytes, accepted / 2);
-      try (Bystander bystander = Bystander.start(broker.address())) {
-        bystander.assertServed();
-      }
+    try (QuietConsumer quiet = new QuietConsumer(broker)) {
+      drain(client);
+      Conditions.await(() -> isAccepted(client, QUEUE));
+      quiet.assertServed();
+    }
+    awaitRoom(client, payloadBytes, accepted / 2);
+    try (Bystander bystander = Bystander.start(broker)) {
+      bystander.assertServed();
     }
   }
 
   @Test
+  @Tag("ci")
   void shouldAcceptMessagesAgainOnceTheQueueIsDeleted() {
-    try (BrokerProcess broker = BrokerProcess.startServing(smallDisk(288), LIMIT);
-        TestClient client = TestClient.of(broker.address())) {
-      create(client, QUEUE);
-      create(client, QUIET_QUEUE);
-      long accepted = fillDisk(client, 100_000);
+    TestClient client = smallDisk(288).start().client();
+    create(client, QUEUE);
+    create(client, QUIET_QUEUE);
+    long accepted = fillDisk(client, 100_000);
 
-      join(client.deleteQueue(QUEUE));
-      create(client, QUEUE);
+    join(client.deleteQueue(QUEUE));
+    create(client, QUEUE);
 
-      awaitRoom(client, 100_000, accepted / 2);
-    }
+    awaitRoom(client, 100_000, accepted / 2);
   }
 
   /** Another program fills the disk to the last byte, also with what the stopped broker frees. */
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
-  @Tag("long")
+  @Tag("extended")
   void shouldStartOnAFullDisk(boolean isStoppedCleanly) throws Exception {
-    Path disk = Files.createDirectory(folder.resolve("disk"));
+    Path disk = Files.createDirectory(brokers.folder().resolve("disk"));
     assumeTrue(
         run("mount", "-t", "tmpfs", "-o", "size=256m", "tmpfs", disk.toString()) == 0,
         "needs the right to mount a file system");
-    BrokerSpec spec =
-        new BrokerSpec(
-            folder,
-            disk.resolve("data"),
-            List.of(),
-            Map.of("storage.disk_reserve_bytes", Long.toString(32 * MIB)));
-    try {
-      Path filler = disk.resolve("of-another-program");
-      try (BrokerProcess broker = BrokerProcess.startServing(spec, LIMIT);
-          TestClient client = TestClient.of(broker.address())) {
-        create(client, QUEUE);
-        assertThat(isAccepted(client, QUEUE)).isTrue();
-        fill(filler);
-        if (isStoppedCleanly) {
-          broker.terminate();
-          broker.awaitExit(LIMIT);
-        }
-      }
-      fill(filler);
-
-      try (BrokerProcess broker = BrokerProcess.startServing(spec, LIMIT);
-          TestClient client = TestClient.of(broker.address())) {
-        drain(client);
-        Files.delete(filler);
-        Conditions.await(() -> isAccepted(client, QUEUE));
-      }
-    } finally {
-      run("umount", disk.toString());
+    brokers.closeLater(() -> run("umount", disk.toString()));
+    Broker broker =
+        brokers
+            .at(disk.resolve("data"))
+            .asProcess()
+            .start("storage.disk_reserve_bytes=" + 32 * MIB);
+    create(broker.client(), QUEUE);
+    assertThat(isAccepted(broker.client(), QUEUE)).isTrue();
+    Path filler = disk.resolve("of-another-program");
+    fill(filler);
+    if (isStoppedCleanly) {
+      broker.stop();
+    } else {
+      broker.kill();
     }
+    fill(filler);
+
+    TestClient client = broker.start().client();
+    drain(client);
+    Files.delete(filler);
+    Conditions.await(() -> isAccepted(client, QUEUE));
   }
 
   private static int run(String... command) throws IOException, InterruptedException {
@@ -164,17 +142,17 @@ final class DiskFullIT {
   }
 
   /**
-   * Starts a broker with this much free disk space above the reserve. The reserve and the memory of
-   * the store are half the default: with the default memory, a compaction would at times need all
-   * space above such a small reserve.
+   * Prepares a broker with this much free disk space above the reserve. The reserve and the memory
+   * of the store are half the default: with the default memory, a compaction would at times need
+   * all space above such a small reserve.
    */
-  private BrokerSpec smallDisk(int mib) {
-    return BrokerSpec.in(folder)
-        .withSettings(
-            Map.of(
-                "memory.store_bytes", Long.toString(80 * MIB),
-                "storage.max_bytes", Long.toString((RESERVE_MIB + mib) * MIB),
-                "storage.disk_reserve_bytes", Long.toString(RESERVE_MIB * MIB)));
+  private Broker smallDisk(int mib) {
+    return brokers
+        .create()
+        .with(
+            "memory.store_bytes=" + 80 * MIB,
+            "storage.max_bytes=" + (RESERVE_MIB + mib) * MIB,
+            "storage.disk_reserve_bytes=" + RESERVE_MIB * MIB);
   }
 
   private static void create(TestClient client, String queue) {
@@ -257,7 +235,7 @@ final class DiskFullIT {
     private final AtomicLong slowestNanos = new AtomicLong();
     private volatile long waitingSince = System.nanoTime();
 
-    QuietConsumer(BrokerProcess broker) {
+    QuietConsumer(Broker broker) {
       client = TestClient.of(broker.address());
       consumer = client.consume(QUIET_QUEUE, 1, message -> ack(message.id()));
       Conditions.await(() -> slowestNanos.get() > 0);

@@ -6,7 +6,6 @@ import com.google.protobuf.ByteString;
 import dev.vez.adapters.rocksdb.RocksDbStateStores;
 import dev.vez.adapters.rocksdb.database.Durability;
 import dev.vez.adapters.rocksdb.database.RocksDbOptions;
-import dev.vez.client.ClientOptions;
 import dev.vez.client.Consumer;
 import dev.vez.client.Job;
 import dev.vez.client.JobStatus;
@@ -37,8 +36,8 @@ import dev.vez.protos.vez.v1.Repeat;
 import dev.vez.protos.vez.v1.RetryKey;
 import dev.vez.protos.vez.v1.SetPermissionsRequest;
 import dev.vez.protos.vez.v1.VezServiceGrpc;
-import dev.vez.systemtests.harness.BrokerProcess;
-import dev.vez.systemtests.harness.BrokerSpec;
+import dev.vez.systemtests.harness.Broker;
+import dev.vez.systemtests.harness.Brokers;
 import io.grpc.Channel;
 import io.grpc.StatusRuntimeException;
 import java.nio.file.Path;
@@ -59,17 +58,16 @@ import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
 /**
  * A tenant with a bound API key tries each way to use up the broker, each in a new queue, until it
  * is rejected. Meanwhile, a second tenant works in the same queue and a third in another. They get
  * no error, and the store stays within the bounds that the documentation states.
  */
-@Tag("long")
+@Tag("ci")
 class HostileTenantIT {
 
-  private static final String ROOT = "a-bootstrap-key-of-more-than-32-characters";
   private static final String HOSTILE = "hostile";
   private static final String ELSEWHERE = "elsewhere";
   private static final int BACKLOG = 100;
@@ -136,28 +134,24 @@ class HostileTenantIT {
           new Attack(
               "failing-runs", "backlog limit of 100", 1, it -> it.send(40, _ -> everySecond())));
 
-  @TempDir Path folder;
+  @RegisterExtension final Brokers brokers = new Brokers();
 
   @Test
   void shouldBoundTheStoreAndServeOtherTenants() throws Exception {
-    BrokerSpec spec =
-        BrokerSpec.in(folder).withSettings(Map.of("auth.bootstrap_apikey", '"' + ROOT + '"'));
-    try (BrokerProcess broker = BrokerProcess.startServing(spec, PATIENCE)) {
-      try (VezClient root = connect(broker, ROOT);
-          VezClient hostile = connect(broker, keyOf(root, HOSTILE));
-          VezClient second = connect(broker, keyOf(root, "second"));
-          VezClient third = connect(broker, keyOf(root, "third"));
-          Consumer _ = startQueue(root, ELSEWHERE)) {
-        for (Attack attack : ATTACKS) {
-          try (Consumer _ = startQueue(root, attack.queue)) {
-            run(attack, hostile, second, third);
-          }
+    Broker broker = brokers.create().withApiKey().start();
+    VezClient root = broker.client().vez();
+    try (VezClient hostile = connect(broker, HOSTILE);
+        VezClient second = connect(broker, "second");
+        VezClient third = connect(broker, "third");
+        Consumer _ = startQueue(root, ELSEWHERE)) {
+      for (Attack attack : ATTACKS) {
+        try (Consumer _ = startQueue(root, attack.queue)) {
+          run(attack, hostile, second, third);
         }
       }
-      broker.terminate();
-      broker.awaitExit(PATIENCE);
     }
-    assertWithinBounds(spec.dataFolder());
+    broker.stop();
+    assertWithinBounds(broker.dataFolder());
   }
 
   private static void run(Attack attack, VezClient hostile, VezClient second, VezClient third)
@@ -208,7 +202,7 @@ class HostileTenantIT {
     try (var stores =
             new RocksDbStateStores(
                 data.resolve("groups"),
-                folder.resolve("native"),
+                brokers.folder().resolve("native"),
                 RocksDbOptions.withDefaults(Durability.WAL));
         StateStore store = stores.open(0)) {
       store.scan(
@@ -268,11 +262,9 @@ class HostileTenantIT {
     }
   }
 
-  private static VezClient connect(BrokerProcess broker, String key) {
-    return VezClient.of(broker.address(), ClientOptions.DEFAULT.withApiKey(key));
-  }
-
-  private static String keyOf(VezClient root, String tenant) {
+  /** Returns a client whose API key is bound to a tenant. */
+  private static VezClient connect(Broker broker, String tenant) {
+    VezClient root = broker.client().vez();
     var key =
         root.admin()
             .createApiKey(
@@ -284,7 +276,7 @@ class HostileTenantIT {
                     .setKeyId(key.getKeyId())
                     .addPermissions(Permission.newBuilder().setKind("produce").setPattern("*"))
                     .build());
-    return key.getKey();
+    return VezClient.of(broker.address(), broker.options().withApiKey(key.getKey()));
   }
 
   private static String unique() {

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
 import dev.vez.cli.Invocation;
-import dev.vez.cli.demo.LoopbackPorts;
 import dev.vez.client.ConsumeOptions;
 import dev.vez.client.Consumer;
 import dev.vez.client.Job;
@@ -13,8 +12,8 @@ import dev.vez.ports.runtime.Conditions;
 import dev.vez.protos.vez.v1.ExplainRequest;
 import dev.vez.protos.vez.v1.VezAdminGrpc;
 import dev.vez.systemtests.harness.AlertRules;
-import dev.vez.systemtests.harness.BrokerProcess;
-import dev.vez.systemtests.harness.BrokerSpec;
+import dev.vez.systemtests.harness.Broker;
+import dev.vez.systemtests.harness.Brokers;
 import dev.vez.systemtests.harness.Bystander;
 import dev.vez.systemtests.harness.Elapse;
 import dev.vez.systemtests.harness.NewQueue;
@@ -32,18 +31,18 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
 /**
  * A tenant floods a queue whose script is wrong, and the disk fills up. An operator follows the
  * runbook in docs/operations/incidents.md, and other tenants notice nothing.
  */
 @Timeout(300)
-@Tag("long")
-@Tag("rotation-0")
+@Tag("timing")
 final class IncidentDrillIT {
 
   private static final Path INCIDENTS = Path.of("..", "docs", "operations", "incidents.md");
@@ -70,45 +69,40 @@ final class IncidentDrillIT {
   private static final long RESERVE = 32 * MIB;
   private static final long DISK = 8 * RESERVE;
 
-  private static final Duration LIMIT = Duration.ofSeconds(60);
-
   /** The rules think in minutes. The drill is faster, so they see each second as a minute. */
   private static final Duration SCRAPE_INTERVAL = Duration.ofSeconds(1);
 
   private static final Duration SEEN_INTERVAL = Duration.ofMinutes(1);
 
-  @TempDir private Path folder;
+  @RegisterExtension final Brokers brokers = new Brokers();
 
   private final List<String> commands = new ArrayList<>();
   private final Map<String, AtomicLong> deliveries = new ConcurrentHashMap<>();
-  private Map<String, String> environment = Map.of();
+  private Broker broker;
   private volatile boolean isFloodOn = true;
+
+  @BeforeEach
+  void start() {
+    broker = brokers.create().withHttp().asProcess();
+    broker.start(
+        "storage.max_bytes=" + DISK,
+        "storage.disk_reserve_bytes=" + RESERVE,
+        "memory.store_bytes=" + 16 * MIB);
+  }
 
   @Test
   void shouldServeOthersWhileAnOperatorStopsAFlood() throws IOException {
-    Files.writeString(folder.resolve("key.lua"), SCRIPT);
-    int metricsPort = LoopbackPorts.free();
-    BrokerSpec spec =
-        BrokerSpec.in(folder)
-            .withSettings(
-                Map.of(
-                    "http.listen_addr", "\"127.0.0.1:" + metricsPort + '"',
-                    "storage.max_bytes", Long.toString(DISK),
-                    "storage.disk_reserve_bytes", Long.toString(RESERVE),
-                    "memory.store_bytes", Long.toString(16 * MIB)));
-    try (BrokerProcess broker = BrokerProcess.startServing(spec, LIMIT);
-        TestClient client = TestClient.of(broker.address());
-        Bystander bystander = Bystander.start(broker.address())) {
-      environment =
-          Map.of("VEZ_ADDR", "http://" + broker.address().host() + ":" + broker.address().port());
+    Files.writeString(brokers.folder().resolve("key.lua"), SCRIPT);
+    TestClient client = broker.client();
+    try (Bystander bystander = Bystander.start(broker)) {
       client
           .createQueue(new NewQueue(QUEUE, WRONG_SCRIPT, "", Duration.ofSeconds(30)))
           .toCompletableFuture()
           .join();
-      AlertRules alerts = new AlertRules(metricsPort, folder, SEEN_INTERVAL);
+      AlertRules alerts = new AlertRules(broker.httpPort(), brokers.folder(), SEEN_INTERVAL, 1);
       try (Consumer _ = client.subscribe(QUEUE, ConsumeOptions.DEFAULT, this::work);
-          Tenant zenith = new Tenant(broker, "zenith");
-          Flood flood = new Flood(broker, "acme")) {
+          Tenant zenith = new Tenant("zenith");
+          Flood flood = new Flood("acme")) {
 
         awaitAlert(alerts, true);
         for (int i = 0; i < ORDERS; i++) {
@@ -134,7 +128,7 @@ final class IncidentDrillIT {
         vez("queue set orders --on-enqueue @key.lua --rekey");
         Conditions.await(() -> deliveriesTo("acme-eu") == ORDERS);
 
-        try (Tenant acmeEu = new Tenant(broker, "acme-eu")) {
+        try (Tenant acmeEu = new Tenant("acme-eu")) {
           vez("queue purge orders --tenant acme");
           awaitAlert(alerts, false);
           acmeEu.assertServed();
@@ -183,11 +177,11 @@ final class IncidentDrillIT {
   private String vez(String command) {
     commands.add(command);
     List<String> words = new ArrayList<>(List.of(command.split(" ", -1)));
-    words.replaceAll(word -> word.replace("@", "@" + folder + "/"));
+    words.replaceAll(word -> word.replace("@", "@" + brokers.folder() + "/"));
     if (command.startsWith("queue purge")) {
       words.add("--yes"); // Operators are asked at their terminal.
     }
-    Invocation run = Invocation.in(environment, words.toArray(String[]::new));
+    Invocation run = broker.invoke(words.toArray());
     assertThat(run.code()).as("%s: %s", command, run.err()).isZero();
     return run.out();
   }
@@ -240,7 +234,7 @@ final class IncidentDrillIT {
     private final AtomicLong slowestNanos = new AtomicLong();
     private volatile boolean closed;
 
-    Tenant(BrokerProcess broker, String name) {
+    Tenant(String name) {
       this.name = name;
       this.client = TestClient.of(broker.address());
       // Connects, and lets Java compile: incidents do not happen in the first second of a broker.
@@ -295,7 +289,7 @@ final class IncidentDrillIT {
     private final CompletableFuture<Void> work;
     private volatile boolean closed;
 
-    Flood(BrokerProcess broker, String tenant) {
+    Flood(String tenant) {
       client = TestClient.of(broker.address());
       work = inBackground(() -> closed, () -> sendBatch(tenant));
     }

@@ -3,7 +3,6 @@ package dev.vez.systemtests.isolation;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
-import dev.vez.client.ClientOptions;
 import dev.vez.protos.vez.v1.Delivery;
 import dev.vez.protos.vez.v1.JobState;
 import dev.vez.protos.vez.v1.LookupRequest;
@@ -13,15 +12,11 @@ import dev.vez.protos.vez.v1.ReceiveRequest;
 import dev.vez.protos.vez.v1.Repeat;
 import dev.vez.protos.vez.v1.SettleRequest;
 import dev.vez.protos.vez.v1.VezServiceGrpc;
-import dev.vez.systemtests.harness.BrokerProcess;
+import dev.vez.systemtests.harness.Broker;
+import dev.vez.systemtests.harness.Brokers;
 import dev.vez.systemtests.harness.Elapse;
 import dev.vez.systemtests.harness.NewQueue;
-import dev.vez.systemtests.harness.TestClient;
-import io.grpc.Grpc;
-import io.grpc.InsecureChannelCredentials;
-import io.grpc.ManagedChannel;
-import java.io.IOException;
-import java.nio.file.Path;
+import io.grpc.Channel;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -33,12 +28,12 @@ import java.util.function.LongFunction;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
 /**
  * Many schedules, batches, results or lanes of one tenant must not delay others or grow the heap.
  */
-@Tag("soak")
+@Tag("timing")
 class ManySchedulesIT {
 
   private static final int COUNT = Integer.getInteger("vez.schedules", 100_000);
@@ -47,7 +42,7 @@ class ManySchedulesIT {
   private static final long HOUR_MILLIS = 3_600_000;
   private static final Duration LIMIT = Duration.ofMinutes(3);
 
-  @TempDir Path folder;
+  @RegisterExtension final Brokers brokers = new Brokers();
 
   @Test
   void shouldDelayOtherTenantsNoMoreThanDelayedMessagesDo() {
@@ -63,8 +58,8 @@ class ManySchedulesIT {
    * same queue, while all messages of the large tenant are due at once.
    */
   private long waitMillisOfOthers(String kind, LongFunction<NewMessage.Builder> dueIn) {
-    try (BrokerProcess broker = BrokerProcess.startServing(folder.resolve(kind));
-        Session session = new Session(broker)) {
+    try (Broker broker = brokers.create().asProcess().start()) {
+      Session session = new Session(broker);
       long due = System.currentTimeMillis() + 8_000 + COUNT / 4;
       session.publishAll(
           i ->
@@ -94,9 +89,9 @@ class ManySchedulesIT {
   }
 
   @Test
-  void shouldNeedNeitherHeapNorStartUpTime() throws IOException {
-    Start few = restartWith(10, "few");
-    Start many = restartWith(COUNT, "many");
+  void shouldNeedNeitherHeapNorStartUpTime() {
+    Start few = restartWith(10);
+    Start many = restartWith(COUNT);
 
     System.out.println("With few rows: " + few + "; with many: " + many);
     assertThat(many.heapBytes).isLessThan(few.heapBytes + (1 << 20));
@@ -104,51 +99,45 @@ class ManySchedulesIT {
   }
 
   @Test
-  void shouldNeedNeitherHeapNorStartUpTimeForLanes() throws IOException {
-    Start without = restartWithLanes(_ -> "", "without");
-    Start with = restartWithLanes(i -> "lane-" + i, "with");
+  void shouldNeedNeitherHeapNorStartUpTimeForLanes() {
+    Start without = restartWithLanes(_ -> "");
+    Start with = restartWithLanes(i -> "lane-" + i);
 
     System.out.println("Without lanes: " + without + "; with lanes: " + with);
     assertThat(with.heapBytes).isLessThan(without.heapBytes + (1 << 20));
     assertThat(with.time).isLessThan(without.time.multipliedBy(2));
   }
 
-  private Start restartWithLanes(IntFunction<String> lane, String name) throws IOException {
-    try (BrokerProcess broker = BrokerProcess.startServing(folder.resolve(name));
-        Session session = new Session(broker)) {
-      session.publishAll(i -> NewMessage.newBuilder().setLane(lane.apply(i)));
-      broker.terminate();
-      broker.awaitExit(LIMIT);
-    }
-    return restart(name);
+  private Start restartWithLanes(IntFunction<String> lane) {
+    Broker broker = brokers.create().asProcess().start();
+    new Session(broker).publishAll(i -> NewMessage.newBuilder().setLane(lane.apply(i)));
+    return restart(broker);
   }
 
   private record Start(Duration time, long heapBytes) {}
 
-  private Start restartWith(int count, String name) throws IOException {
-    try (BrokerProcess broker = BrokerProcess.startServing(folder.resolve(name));
-        Session session = new Session(broker)) {
-      session.publishAll(count, i -> every(HOUR_MILLIS).setUniqueKey("schedule-" + i));
-      session.publishAll(
-          count,
-          i -> NewMessage.newBuilder().setUniqueKey("batch-" + i).setBatchTimeoutMs(HOUR_MILLIS));
-      session.publishAll(
-          count,
-          i ->
-              NewMessage.newBuilder()
-                  .setUniqueKey("result-" + i)
-                  .setKeepMs(HOUR_MILLIS)
-                  .setTtlMs(1));
-      assertThat(session.await("result-" + (count - 1))).isEqualTo(JobState.JOB_STATE_EXPIRED);
-      broker.terminate();
-      broker.awaitExit(LIMIT);
-    }
-    return restart(name);
+  private Start restartWith(int count) {
+    Broker broker = brokers.create().asProcess().start();
+    Session session = new Session(broker);
+    session.publishAll(count, i -> every(HOUR_MILLIS).setUniqueKey("schedule-" + i));
+    session.publishAll(
+        count,
+        i -> NewMessage.newBuilder().setUniqueKey("batch-" + i).setBatchTimeoutMs(HOUR_MILLIS));
+    session.publishAll(
+        count,
+        i ->
+            NewMessage.newBuilder().setUniqueKey("result-" + i).setKeepMs(HOUR_MILLIS).setTtlMs(1));
+    assertThat(session.await("result-" + (count - 1))).isEqualTo(JobState.JOB_STATE_EXPIRED);
+    return restart(broker);
   }
 
-  private Start restart(String name) throws IOException {
-    try (BrokerProcess broker = BrokerProcess.startServing(folder.resolve(name))) {
-      return new Start(broker.servingAfter(), broker.liveHeapBytes());
+  private static Start restart(Broker broker) {
+    broker.stop();
+    long start = System.nanoTime();
+    try (broker) {
+      broker.start();
+      return new Start(
+          Duration.ofNanos(System.nanoTime() - start), broker.process().liveHeapBytes());
     }
   }
 
@@ -157,21 +146,12 @@ class ManySchedulesIT {
   }
 
   /** Creates the queue, and makes single calls. */
-  private static final class Session implements AutoCloseable {
-    private final ManagedChannel channel;
+  private static final class Session {
     private final VezServiceGrpc.VezServiceBlockingStub stub;
 
-    Session(BrokerProcess broker) {
-      try (TestClient client = TestClient.of(broker.address(), ClientOptions.DEFAULT)) {
-        client.createQueue(NewQueue.named(QUEUE)).toCompletableFuture().join();
-      }
-      channel =
-          Grpc.newChannelBuilderForAddress(
-                  broker.address().host(),
-                  broker.address().port(),
-                  InsecureChannelCredentials.create())
-              .build();
-      stub = VezServiceGrpc.newBlockingStub(channel);
+    Session(Broker broker) {
+      broker.client().createQueue(NewQueue.named(QUEUE)).toCompletableFuture().join();
+      stub = VezServiceGrpc.newBlockingStub(broker.client().vez().unwrap(Channel.class));
     }
 
     void publishAll(IntFunction<NewMessage.Builder> message) {
@@ -229,11 +209,6 @@ class ManySchedulesIT {
                   .setWaitMs(20_000)
                   .build())
           .getState();
-    }
-
-    @Override
-    public void close() {
-      channel.shutdownNow();
     }
   }
 }

@@ -11,12 +11,11 @@ import dev.vez.client.Producer;
 import dev.vez.client.ProducerOptions;
 import dev.vez.client.Published;
 import dev.vez.client.VezException;
-import dev.vez.systemtests.harness.BrokerProcess;
-import dev.vez.systemtests.harness.BrokerSpec;
+import dev.vez.systemtests.harness.Broker;
+import dev.vez.systemtests.harness.Brokers;
 import dev.vez.systemtests.harness.Bystander;
 import dev.vez.systemtests.harness.NewQueue;
 import dev.vez.systemtests.harness.TestClient;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -27,43 +26,29 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** A message that exceeds a limit, sent together with valid ones. */
 @Timeout(120)
-@TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class OversizedMessageIT {
 
   private static final int MAX_MESSAGE_BYTES = 1 << 20;
   private static final String SMALL = "x".repeat(1_000);
 
-  private BrokerProcess broker;
-  private Bystander bystander;
-  private TestClient client;
+  @RegisterExtension static final Brokers BROKERS = new Brokers();
+
+  private static Broker broker;
+  private static Bystander bystander;
+  private static TestClient client;
 
   @BeforeAll
-  void start(@TempDir Path folder) {
-    broker =
-        BrokerProcess.startServing(
-            BrokerSpec.in(folder)
-                .withJvmFlags("-Xmx256m")
-                .withSettings(
-                    Map.of("server.max_message_bytes", Integer.toString(MAX_MESSAGE_BYTES))),
-            Duration.ofSeconds(60));
-    bystander = Bystander.start(broker.address());
-    client = TestClient.of(broker.address());
-  }
-
-  @AfterAll
-  void stop() {
-    client.close();
-    bystander.close();
-    broker.close();
+  static void start() {
+    broker = BROKERS.start("server.max_message_bytes=" + MAX_MESSAGE_BYTES);
+    bystander = BROKERS.closeLater(Bystander.start(broker));
+    client = broker.client();
   }
 
   @Test
@@ -148,7 +133,7 @@ class OversizedMessageIT {
     assertThat(depth("unary")).isZero();
   }
 
-  private void failsAlone(
+  private static void failsAlone(
       String queue, boolean isIdempotent, Map<String, String> headers, int bytes, String limit) {
     create(queue);
     try (Producer producer =
@@ -165,7 +150,7 @@ class OversizedMessageIT {
       assertThat(answers).allSatisfy(answer -> assertThat(failureOf(answer)).isNull());
     }
     assertThat(depth(queue)).isEqualTo(200);
-    bystander.assertServed();
+    bystander.assertWorking();
   }
 
   private static void assertRefused(@Nullable VezException failure, int bytes) {
@@ -176,11 +161,11 @@ class OversizedMessageIT {
         .isEqualTo(VezException.Code.INVALID_ARGUMENT);
   }
 
-  private void create(String queue) {
+  private static void create(String queue) {
     client.createQueue(NewQueue.named(queue)).toCompletableFuture().join();
   }
 
-  private long depth(String queue) {
+  private static long depth(String queue) {
     return client.queueStats(queue).toCompletableFuture().join().getDepth();
   }
 

@@ -4,17 +4,13 @@ import static java.util.stream.Collectors.toMap;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
-import dev.vez.client.BrokerAddress;
-import dev.vez.systemtests.harness.BrokerProcess;
-import dev.vez.systemtests.harness.BrokerSpec;
+import dev.vez.systemtests.harness.Broker;
+import dev.vez.systemtests.harness.Brokers;
 import dev.vez.systemtests.harness.Bystander;
-import dev.vez.systemtests.harness.ClusterMember;
+import dev.vez.systemtests.harness.Cluster;
 import dev.vez.systemtests.harness.NewQueue;
 import dev.vez.systemtests.harness.TestClient;
-import dev.vez.systemtests.harness.TestCluster;
-import java.nio.file.Path;
 import java.time.Duration;
-import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -24,7 +20,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
 /**
  * Scripts with operations that cost far more than a normal instruction. Each must be stopped by its
@@ -33,7 +29,6 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(value = 6, unit = TimeUnit.MINUTES)
 final class ScriptAttackIT {
 
-  private static final Duration START = Duration.ofMinutes(3);
   private static final String QUEUE = "attacked";
 
   /** Runs of each script, on all script threads together. */
@@ -72,48 +67,47 @@ final class ScriptAttackIT {
               "local function f(n) while n == 0 do vez.get('\\255') end return 1 + f(n - 1) end"
                   + " f(150)"));
 
-  @TempDir private Path folder;
+  @RegisterExtension final Brokers brokers = new Brokers();
 
   @Test
+  void shouldEndScriptsAtTheirLimitsWhileOthersKeepWorking() {
+    Broker broker = brokers.start();
+    try (Bystander bystander = Bystander.start(broker)) {
+      attack(broker);
+
+      bystander.assertWorking();
+    }
+  }
+
+  @Test
+  @Tag("timing")
   void shouldEndScriptsAtTheirLimitsWithoutAnybodyNoticing() {
-    BrokerSpec spec = BrokerSpec.in(folder).withJvmFlags("-Xmx256m").withSettings(settings());
-    try (BrokerProcess broker = BrokerProcess.startServing(spec, START);
-        Bystander bystander = Bystander.start(broker.address())) {
-      attack(broker.address());
+    Broker broker = brokers.create().asProcess("-Xmx256m").start();
+    try (Bystander bystander = Bystander.start(broker)) {
+      attack(broker);
 
       bystander.assertServed();
-      assertThat(broker.isAlive()).isTrue();
-      assertThat(broker.output()).doesNotContain("OutOfMemoryError");
+      assertThat(broker.isUp()).isTrue();
+      assertThat(broker.process().output()).doesNotContain("OutOfMemoryError");
     }
   }
 
   @Test
-  @Tag("cluster")
-  @Tag("long")
+  @Tag("clusters")
   void shouldNotMakeAClusterChangeItsLeaders() {
-    Map<String, String> settings = new HashMap<>(settings());
     // A node must lose its leadership only if it exits or hangs, not if it waits for a busy CPU.
-    settings.put("cluster.election_timeout_ms", "5000");
-    BrokerSpec spec = BrokerSpec.in(folder).withJvmFlags("-Xmx256m").withSettings(settings);
-    try (TestCluster cluster = new TestCluster(spec)) {
-      cluster.members().forEach(ClusterMember::start);
-      cluster.members().forEach(member -> member.awaitServing(START));
-      cluster.awaitWhole(START);
-      long term = term(cluster);
+    Cluster cluster =
+        brokers.cluster(3).asProcesses().with("cluster.election_timeout_ms=5000").start();
+    long term = term(cluster);
 
-      attack(cluster.member(1).process().address());
+    attack(cluster.node(1));
 
-      assertThat(term(cluster)).isEqualTo(term);
-      assertThat(cluster.members()).allMatch(member -> member.process().isAlive());
-    }
-  }
-
-  private static Map<String, String> settings() {
-    return Map.of("lua.on_error", "\"reject\"");
+    assertThat(term(cluster)).isEqualTo(term);
+    assertThat(cluster.nodes()).allMatch(Broker::isUp);
   }
 
   /** Runs all scripts several times, and checks which limit stops them. */
-  private static void attack(BrokerAddress address) {
+  private static void attack(Broker broker) {
     Map<String, String> limits = new LinkedHashMap<>();
     ATTACKS.forEach((limit, bodies) -> bodies.forEach(body -> limits.put(body, limit)));
     List<String> bodies = List.copyOf(limits.keySet());
@@ -127,7 +121,8 @@ final class ScriptAttackIT {
             .replace("VERY_LONG_NAME", "n".repeat(9_000))
             .replace("HASH_ZERO", hashZero(400_000));
 
-    try (TestClient client = TestClient.of(address)) {
+    try (TestClient client =
+        TestClient.of(broker.address(), broker.options().withTimeout(Duration.ofMinutes(3)))) {
       client.createQueue(NewQueue.named(QUEUE).withOnEnqueue(source)).toCompletableFuture().join();
       Map<Integer, List<CompletableFuture<String>>> runs =
           IntStream.rangeClosed(1, bodies.size())
@@ -157,8 +152,8 @@ final class ScriptAttackIT {
   }
 
   /** Each leader change starts a new term. */
-  private static long term(TestCluster cluster) {
-    return cluster.statusAt(cluster.member(1)).orElseThrow().getGroup().getTerm();
+  private static long term(Cluster cluster) {
+    return cluster.statusAt(cluster.node(1)).orElseThrow().getGroup().getTerm();
   }
 
   /**

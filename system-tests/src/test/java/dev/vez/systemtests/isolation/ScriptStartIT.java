@@ -12,14 +12,12 @@ import dev.vez.protos.vez.v1.QueueScript;
 import dev.vez.protos.vez.v1.ScriptState;
 import dev.vez.protos.vez.v1.Target;
 import dev.vez.protos.vez.v1.VezAdminGrpc;
-import dev.vez.systemtests.harness.BrokerProcess;
-import dev.vez.systemtests.harness.BrokerSpec;
+import dev.vez.systemtests.harness.Broker;
+import dev.vez.systemtests.harness.Brokers;
 import dev.vez.systemtests.harness.Bystander;
 import dev.vez.systemtests.harness.NewQueue;
 import dev.vez.systemtests.harness.ReceivedMessage;
 import dev.vez.systemtests.harness.TestClient;
-import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -27,14 +25,11 @@ import java.util.concurrent.LinkedBlockingQueue;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** A broker starts and serves its clients regardless of the stored scripts. */
 @Timeout(180)
-@Tag("long")
 final class ScriptStartIT {
-
-  private static final Duration START_LIMIT = Duration.ofSeconds(60);
 
   private static final String BY_TENANT =
       "function on_enqueue(msg) return { fairness_key = msg.headers.tenant } end";
@@ -60,24 +55,21 @@ final class ScriptStartIT {
 
   private static final String FAILING = "local x = vez.get('boom') and nil + 1\n" + BY_TENANT;
 
-  @TempDir private Path folder;
+  @RegisterExtension final Brokers brokers = new Brokers();
 
   @Test
+  @Tag("ci")
   void shouldStartAlthoughTheTopLevelsOfScriptsFail() {
-    BrokerSpec spec = BrokerSpec.in(folder).withJvmFlags("-Xmx256m");
-    try (BrokerProcess broker = BrokerProcess.startServing(spec, START_LIMIT);
-        TestClient client = TestClient.of(broker.address())) {
-      join(client.createQueue(NewQueue.named("fatal").withOnEnqueue(FATAL)));
-      join(client.createQueue(NewQueue.named("endless").withOnEnqueue(ENDLESS)));
-      join(client.createQueue(NewQueue.named("failing").withOnEnqueue(FAILING)));
-      join(client.createQueue(NewQueue.named("good").withOnEnqueue(BY_TENANT)));
-      join(client.setConfig("boom", "1"));
-      broker.kill();
-    }
+    Broker broker = brokers.create().asProcess("-Xmx256m").start();
+    create(broker, "fatal", FATAL);
+    create(broker, "endless", ENDLESS);
+    create(broker, "failing", FAILING);
+    create(broker, "good", BY_TENANT);
+    join(broker.client().setConfig("boom", "1"));
+    broker.kill();
 
-    try (BrokerProcess broker = BrokerProcess.startServing(spec, START_LIMIT);
-        TestClient client = TestClient.of(broker.address());
-        Bystander bystander = Bystander.start(broker.address())) {
+    TestClient client = broker.start().client();
+    try (Bystander bystander = Bystander.start(broker)) {
       enqueue(client, "good");
       assertThat(join(client.queueStats("good")).getPerKeyStatsList().getFirst().getKey())
           .isEqualTo("acme");
@@ -97,69 +89,59 @@ final class ScriptStartIT {
       enqueue(client, "failing");
       assertThat(scripts(client, "failing").getFirst().getState())
           .isEqualTo(ScriptState.SCRIPT_STATE_ACTIVE);
-      bystander.assertServed();
+      bystander.assertWorking();
     }
   }
 
   /** Simulates an upgrade to a version that accepts fewer scripts. */
   @Test
   void shouldStartWithAScriptThatNoLongerCompiles() {
-    BrokerSpec spec = BrokerSpec.in(folder);
-    try (BrokerProcess broker = BrokerProcess.startServing(spec, START_LIMIT);
-        TestClient client = TestClient.of(broker.address())) {
-      join(
-          client.createQueue(
-              NewQueue.named("long").withOnEnqueue(BY_TENANT + " --" + "x".repeat(1_000))));
-      join(client.createQueue(NewQueue.named("short").withOnEnqueue(BY_TENANT)));
-      enqueue(client, "long");
-    }
+    Broker broker = brokers.start();
+    create(broker, "long", BY_TENANT + " --" + "x".repeat(1_000));
+    create(broker, "short", BY_TENANT);
+    enqueue(broker.client(), "long");
 
-    try (BrokerProcess broker =
-            BrokerProcess.startServing(
-                spec.withSettings(Map.of("limits.script_bytes_max", "1000")), START_LIMIT);
-        TestClient client = TestClient.of(broker.address())) {
-      assertThat(scripts(client, "long").getFirst())
-          .satisfies(
-              script -> assertThat(script.getState()).isEqualTo(ScriptState.SCRIPT_STATE_BROKEN),
-              script -> assertThat(script.getReason()).contains("limits.script_bytes_max"));
-      assertRejected(client, "long", "limits.script_bytes_max");
-      enqueue(client, "short");
-      consumeAndAck(client, "long");
-    }
+    TestClient client = broker.start("limits.script_bytes_max=1000").client();
+    assertThat(scripts(client, "long").getFirst())
+        .satisfies(
+            script -> assertThat(script.getState()).isEqualTo(ScriptState.SCRIPT_STATE_BROKEN),
+            script -> assertThat(script.getReason()).contains("limits.script_bytes_max"));
+    assertRejected(client, "long", "limits.script_bytes_max");
+    enqueue(client, "short");
+    consumeAndAck(client, "long");
   }
 
   @Test
+  @Tag("extended")
   void shouldServeEverythingElseWithScriptsSwitchedOff() {
-    BrokerSpec spec = BrokerSpec.in(folder);
-    try (BrokerProcess broker = BrokerProcess.startServing(spec, START_LIMIT);
-        TestClient client = TestClient.of(broker.address())) {
-      join(
-          client.createQueue(
-              NewQueue.named("scripted")
-                  .withOnEnqueue(BY_TENANT)
-                  .withOnFailure("function on_failure(msg) return { action = 'dlq' } end")));
-      join(client.createQueue(NewQueue.named("plain")));
-      enqueue(client, "scripted");
-    }
+    Broker broker = brokers.start();
+    NewQueue scripted =
+        NewQueue.named("scripted")
+            .withOnEnqueue(BY_TENANT)
+            .withOnFailure("function on_failure(msg) return { action = 'dlq' } end");
+    join(broker.client().createQueue(scripted));
+    create(broker, "plain", "");
+    enqueue(broker.client(), "scripted");
 
-    try (BrokerProcess broker =
-            BrokerProcess.startServing(spec.withOptions("--scripts", "off"), START_LIMIT);
-        TestClient client = TestClient.of(broker.address())) {
-      assertRejected(client, "scripted", "--scripts off");
-      assertThat(scripts(client, "scripted"))
-          .hasSize(2)
-          .allMatch(script -> script.getState() == ScriptState.SCRIPT_STATE_OFF);
-      enqueue(client, "plain");
-      consumeAndAck(client, "plain");
-      LinkedBlockingQueue<ReceivedMessage> received = new LinkedBlockingQueue<>();
-      try (Consumer _ = consume(client, "scripted", received)) {
-        join(client.nack("scripted", take(received).id(), "HTTP 503"));
-        ReceivedMessage again = take(received);
-        assertThat(again.attempts()).as("retried by the defaults").isEqualTo(1);
-        join(client.ack("scripted", again.id()));
-      }
-      assertThat(broker.output()).contains("Scripts are disabled");
+    TestClient client = broker.asProcess().withOptions("--scripts", "off").start().client();
+    assertRejected(client, "scripted", "--scripts off");
+    assertThat(scripts(client, "scripted"))
+        .hasSize(2)
+        .allMatch(script -> script.getState() == ScriptState.SCRIPT_STATE_OFF);
+    enqueue(client, "plain");
+    consumeAndAck(client, "plain");
+    LinkedBlockingQueue<ReceivedMessage> received = new LinkedBlockingQueue<>();
+    try (Consumer _ = consume(client, "scripted", received)) {
+      join(client.nack("scripted", take(received).id(), "HTTP 503"));
+      ReceivedMessage again = take(received);
+      assertThat(again.attempts()).as("retried by the defaults").isEqualTo(1);
+      join(client.ack("scripted", again.id()));
     }
+    assertThat(broker.process().output()).contains("Scripts are disabled");
+  }
+
+  private static void create(Broker broker, String queue, String onEnqueue) {
+    join(broker.client().createQueue(NewQueue.named(queue).withOnEnqueue(onEnqueue)));
   }
 
   private static void consumeAndAck(TestClient client, String queue) {

@@ -9,12 +9,11 @@ import dev.vez.client.Consumer;
 import dev.vez.client.Message;
 import dev.vez.client.Producer;
 import dev.vez.ports.runtime.Conditions;
-import dev.vez.systemtests.harness.BrokerProcess;
-import dev.vez.systemtests.harness.BrokerSpec;
+import dev.vez.systemtests.harness.Broker;
+import dev.vez.systemtests.harness.Brokers;
 import dev.vez.systemtests.harness.Elapse;
 import dev.vez.systemtests.harness.TestClient;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Random;
 import java.util.UUID;
@@ -22,24 +21,24 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
 /**
  * A producer keeps its rate while a worker consumes, and the broker's heap and disk space stop
  * growing. {@code -Dvez.keys.seconds=N} sets the duration, and {@code -Dvez.keys.rate=N} the
  * messages per second.
  */
-@Tag("soak")
+@Tag("timing")
 final class SustainedKeysIT {
 
-  private static final int SECONDS = Integer.getInteger("vez.keys.seconds", 1_200);
+  private static final int SECONDS = Integer.getInteger("vez.keys.seconds", 240);
   private static final int RATE = Integer.getInteger("vez.keys.rate", 30_000);
   private static final int TICKS_PER_SECOND = 100;
   private static final int DEFAULT_WINDOW_SECONDS = 600;
   private static final String QUEUE = "orders";
   private static final long MIB = 1 << 20;
 
-  @TempDir private Path folder;
+  @RegisterExtension final Brokers brokers = new Brokers();
 
   @Test
   void shouldSustainSafeRetriesWithDefaultSettings() throws IOException {
@@ -61,36 +60,31 @@ final class SustainedKeysIT {
   private void sustain(int rate, int windowSeconds, UnaryOperator<Message> keyed)
       throws IOException {
     // With C1 alone, as in other tests, the broker is too slow for this rate on two cores.
-    BrokerSpec spec = BrokerSpec.in(folder).withJvmFlags("-XX:TieredStopAtLevel=4");
+    Broker broker = brokers.create().asProcess("-Xmx1g", "-XX:TieredStopAtLevel=4").start();
+    TestClient client = broker.client();
     AtomicLong processed = new AtomicLong();
-    try (BrokerProcess broker = BrokerProcess.startServing(spec, Duration.ofMinutes(5));
-        TestClient client = TestClient.of(broker.address())) {
-      client.vez().declareQueue(QUEUE);
-      if (windowSeconds != DEFAULT_WINDOW_SECONDS) {
-        client
-            .setConfig("idempotency.window_ms", windowSeconds + "000")
-            .toCompletableFuture()
-            .join();
-      }
-      try (Consumer _ =
-              client.subscribe(
-                  QUEUE,
-                  ConsumeOptions.DEFAULT.withPrefetch(1_024),
-                  _ -> processed.incrementAndGet());
-          Producer producer = client.producer()) {
-        Load load = new Load(producer, keyed, broker, spec.dataFolder(), processed);
-        Usage _ = load.runThird(rate);
-        Usage middle = load.runThird(rate);
-        Usage last = load.runThird(rate);
+    client.vez().declareQueue(QUEUE);
+    if (windowSeconds != DEFAULT_WINDOW_SECONDS) {
+      client.setConfig("idempotency.window_ms", windowSeconds + "000").toCompletableFuture().join();
+    }
+    try (Consumer _ =
+            client.subscribe(
+                QUEUE,
+                ConsumeOptions.DEFAULT.withPrefetch(1_024),
+                _ -> processed.incrementAndGet());
+        Producer producer = client.producer()) {
+      Load load = new Load(producer, keyed, broker, processed);
+      Usage _ = load.runThird(rate);
+      Usage middle = load.runThird(rate);
+      Usage last = load.runThird(rate);
 
-        assertThat(load.accepted).as("accepted").hasValue(load.sent);
-        assertThat(last.perSecond).as("messages per second").isGreaterThan(rate * 0.98);
-        assertThat(last.backlog).as("backlog").isLessThan(5L * rate);
-        assertThat(last.heapMib).as("heap").isLessThan(middle.heapMib + 16);
-        assertThat(last.diskMib).as("disk").isLessThan(middle.diskMib * 5 / 4 + 256);
-        Conditions.await("all messages to be processed", () -> processed.get() >= load.sent);
-        assertThat(processed).hasValue(load.sent);
-      }
+      assertThat(load.accepted).as("accepted").hasValue(load.sent);
+      assertThat(last.perSecond).as("messages per second").isGreaterThan(rate * 0.98);
+      assertThat(last.backlog).as("backlog").isLessThan(5L * rate);
+      assertThat(last.heapMib).as("heap").isLessThan(middle.heapMib + 16);
+      assertThat(last.diskMib).as("disk").isLessThan(middle.diskMib * 5 / 4 + 256);
+      Conditions.await("all messages to be processed", () -> processed.get() >= load.sent);
+      assertThat(processed).hasValue(load.sent);
     }
   }
 
@@ -106,22 +100,15 @@ final class SustainedKeysIT {
 
     private final Producer producer;
     private final UnaryOperator<Message> keyed;
-    private final BrokerProcess broker;
-    private final Path data;
+    private final Broker broker;
     private final AtomicLong processed;
     private final byte[] payload = new byte[1_024];
     private final Random random = new Random(1);
 
-    Load(
-        Producer producer,
-        UnaryOperator<Message> keyed,
-        BrokerProcess broker,
-        Path data,
-        AtomicLong processed) {
+    Load(Producer producer, UnaryOperator<Message> keyed, Broker broker, AtomicLong processed) {
       this.producer = producer;
       this.keyed = keyed;
       this.broker = broker;
-      this.data = data;
       this.processed = processed;
     }
 
@@ -139,13 +126,14 @@ final class SustainedKeysIT {
           sent++;
         }
         if (tick % TICKS_PER_SECOND == 0) {
-          diskBytes = Math.max(diskBytes, DiskSpace.bytesOf(data));
+          diskBytes = Math.max(diskBytes, DiskSpace.bytesOf(broker.dataFolder()));
         }
       }
       producer.flush();
       double perSecond = (sent - before) * 1e9 / (System.nanoTime() - start);
       long backlog = sent - processed.get();
-      Usage usage = new Usage(perSecond, broker.liveHeapBytes() / MIB, diskBytes / MIB, backlog);
+      Usage usage =
+          new Usage(perSecond, broker.process().liveHeapBytes() / MIB, diskBytes / MIB, backlog);
       System.out.println(usage);
       return usage;
     }

@@ -7,13 +7,12 @@ import com.google.protobuf.ByteString;
 import dev.vez.client.ClientOptions;
 import dev.vez.client.Consumer;
 import dev.vez.client.VezException;
-import dev.vez.systemtests.harness.BrokerProcess;
-import dev.vez.systemtests.harness.BrokerSpec;
+import dev.vez.systemtests.harness.Broker;
+import dev.vez.systemtests.harness.Brokers;
 import dev.vez.systemtests.harness.Bystander;
 import dev.vez.systemtests.harness.NewQueue;
 import dev.vez.systemtests.harness.ReceivedMessage;
 import dev.vez.systemtests.harness.TestClient;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -25,16 +24,13 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** No message lets a tenant evade its rate limit, or changes the key or limits of other tenants. */
 @Timeout(180)
-@Tag("long")
 final class TenantLimitIT {
-
-  private static final Duration START_LIMIT = Duration.ofSeconds(60);
 
   /** Similar to the script in the README, with all the mistakes that a header can exploit. */
   private static final String SCRIPT =
@@ -61,17 +57,15 @@ final class TenantLimitIT {
   private static final List<String> ATTACKS =
       List.of("endless", "memory", "error", "nil", "type", "bytes", "keys", "long");
 
-  @TempDir private Path folder;
+  @RegisterExtension final Brokers brokers = new Brokers();
 
   @ParameterizedTest
   @ValueSource(strings = {"reject", "default"})
   void shouldHoldEveryTenantToItsLimits(String onError) {
-    BrokerSpec spec =
-        BrokerSpec.in(folder).withSettings(Map.of("lua.on_error", '"' + onError + '"'));
-    try (BrokerProcess broker = BrokerProcess.startServing(spec, START_LIMIT);
-        TestClient good = TestClient.of(broker.address());
-        TestClient attacker = TestClient.of(broker.address());
-        Bystander bystander = Bystander.start(broker.address())) {
+    Broker broker = brokers.start("lua.on_error=" + onError);
+    TestClient good = broker.client();
+    try (TestClient attacker = TestClient.of(broker.address());
+        Bystander bystander = Bystander.start(broker)) {
       join(good.createQueue(NewQueue.named("orders").withOnEnqueue(SCRIPT)));
       join(good.setConfig("throttle.plan:free", "0.0001," + BURST));
       List<CompletableFuture<String>> attacks = new ArrayList<>();
@@ -90,19 +84,19 @@ final class TenantLimitIT {
 
       assertThat(accepted).as("too long or not UTF-8").isEqualTo(2L * ROUNDS);
       assertDeliveries(good);
-      bystander.assertServed();
+      bystander.assertWorking();
     }
   }
 
   @Test
+  @Tag("ci")
   void shouldServeOthersWhileATenantSendsExpensiveMessagesOnly() {
     // Each attack takes 20 ms of CPU time. On a busy machine, the last waits beyond the default
     // deadline.
     ClientOptions patient = ClientOptions.DEFAULT.withTimeout(Duration.ofMinutes(2));
-    BrokerSpec spec = BrokerSpec.in(folder).withSettings(Map.of("lua.default_timeout_ms", "20"));
-    try (BrokerProcess broker = BrokerProcess.startServing(spec, START_LIMIT);
-        TestClient good = TestClient.of(broker.address());
-        TestClient attacker = TestClient.of(broker.address(), patient);
+    Broker broker = brokers.start("lua.default_timeout_ms=20");
+    TestClient good = broker.client();
+    try (TestClient attacker = TestClient.of(broker.address(), patient);
         TestClient accomplice = TestClient.of(broker.address(), patient)) {
       join(good.createQueue(NewQueue.named("orders").withOnEnqueue(SCRIPT)));
       List<CompletableFuture<String>> attacks = new ArrayList<>();

@@ -8,8 +8,8 @@ import dev.vez.protos.fila.v1.ConsumeRequest;
 import dev.vez.protos.fila.v1.EnqueueRequest;
 import dev.vez.protos.vez.v1.NewMessage;
 import dev.vez.protos.vez.v1.PublishRequest;
-import dev.vez.systemtests.harness.BrokerProcess;
-import dev.vez.systemtests.harness.BrokerSpec;
+import dev.vez.systemtests.harness.Broker;
+import dev.vez.systemtests.harness.Brokers;
 import dev.vez.systemtests.harness.Bystander;
 import dev.vez.systemtests.harness.Elapse;
 import dev.vez.systemtests.harness.NewQueue;
@@ -18,30 +18,25 @@ import io.grpc.netty.shaded.io.netty.handler.codec.http2.Http2Settings;
 import java.io.IOException;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.TestInfo;
-import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
 /**
  * Clients that make the broker hold memory, connections or consumers for them. All attack the same
  * small broker process, one after the other, so anything that an attack leaves behind would affect
  * the next test.
  */
-@Tag("long")
-@Tag("rotation-2")
+@Tag("timing")
 class WireAttackIT {
 
-  private static final Duration START_MAX = Duration.ofMinutes(2);
   private static final Duration ATTACK = Duration.ofSeconds(1);
   private static final int CONNECTIONS_MAX = 500;
 
@@ -50,29 +45,22 @@ class WireAttackIT {
   private static final String CONSUME = "fila.v1.FilaService/Consume";
   private static final String PUBLISH = "vez.v1.VezService/Publish";
 
-  private static BrokerProcess broker;
+  @RegisterExtension static final Brokers BROKERS = new Brokers();
+
+  private static Broker broker;
 
   private final List<RawConnection> connections = new ArrayList<>();
   private Bystander bystander;
 
   @BeforeAll
-  static void start(@TempDir Path folder) {
-    broker =
-        BrokerProcess.startServing(
-            BrokerSpec.in(folder)
-                .withJvmFlags("-Xmx384m", "-XX:MaxDirectMemorySize=64m")
-                .withSettings(Map.of("limits.connections_max", Integer.toString(CONNECTIONS_MAX))),
-            START_MAX);
-  }
-
-  @AfterAll
-  static void stop() {
-    broker.close();
+  static void start() {
+    broker = BROKERS.create().asProcess("-Xmx384m", "-XX:MaxDirectMemorySize=64m");
+    broker.start("limits.connections_max=" + CONNECTIONS_MAX);
   }
 
   @BeforeEach
-  void startBystander(TestInfo test) {
-    bystander = Bystander.start(broker.address(), test.getDisplayName().replaceAll("\\W", ""));
+  void startBystander() {
+    bystander = Bystander.start(broker);
   }
 
   @AfterEach
@@ -151,7 +139,9 @@ class WireAttackIT {
 
   @Test
   void shouldBearResponsesThatAreNeverRead() {
-    WireAttacks.fillConfig(broker.address());
+    try (TestClient client = TestClient.of(broker.address())) {
+      WireAttacks.fillConfig(client);
+    }
     WireAttacks.listConfig(connect());
 
     assertOthersServed();
@@ -189,7 +179,7 @@ class WireAttackIT {
     }
     // The setup above keeps the disk busy. The attack starts here.
     bystander.close();
-    bystander = Bystander.start(broker.address(), "beside-large-deliveries");
+    bystander = Bystander.start(broker);
 
     byte[] request = ConsumeRequest.newBuilder().setQueue("large").build().toByteArray();
     RawConnection attacker = connect(new Http2Settings().initialWindowSize(0));
@@ -212,7 +202,7 @@ class WireAttackIT {
     }
 
     assertOthersServed();
-    try (Bystander late = Bystander.start(broker.address(), "late-consumer")) {
+    try (Bystander late = Bystander.start(broker)) {
       late.assertServed();
     }
   }
@@ -224,7 +214,7 @@ class WireAttackIT {
     }
 
     assertOthersServed();
-    try (Bystander late = Bystander.start(broker.address(), "late-connection")) {
+    try (Bystander late = Bystander.start(broker)) {
       late.assertServed();
     }
     assertThat(connections).filteredOn(RawConnection::isOpen).hasSizeLessThan(CONNECTIONS_MAX);
@@ -310,6 +300,6 @@ class WireAttackIT {
   private void assertOthersServed() {
     Elapse.of(ATTACK);
     bystander.assertServed();
-    assertThat(broker.isAlive()).isTrue();
+    assertThat(broker.isUp()).isTrue();
   }
 }

@@ -1,7 +1,5 @@
 package dev.vez.systemtests.isolation;
 
-import dev.vez.client.BrokerAddress;
-import dev.vez.client.ClientOptions;
 import dev.vez.protos.fila.v1.ConsumeRequest;
 import dev.vez.protos.fila.v1.ListConfigRequest;
 import dev.vez.systemtests.harness.TestClient;
@@ -19,19 +17,13 @@ final class WireAttacks {
   private WireAttacks() {}
 
   /** Sets 2,900 keys to values of 1 KB, which is nearly the maximum list size of 3 MiB. */
-  static void fillConfig(BrokerAddress address) {
-    fillConfig(address, ClientOptions.DEFAULT);
-  }
-
-  static void fillConfig(BrokerAddress address, ClientOptions options) {
-    try (TestClient client = TestClient.of(address, options)) {
-      CompletableFuture<?>[] calls = new CompletableFuture<?>[ENTRIES_AT_ONCE];
-      for (int i = 0; i < ENTRIES; i++) {
-        calls[i % ENTRIES_AT_ONCE] =
-            client.setConfig("key-" + i, "x".repeat(1_000)).toCompletableFuture();
-        if ((i + 1) % ENTRIES_AT_ONCE == 0) {
-          CompletableFuture.allOf(calls).join();
-        }
+  static void fillConfig(TestClient client) {
+    CompletableFuture<?>[] calls = new CompletableFuture<?>[ENTRIES_AT_ONCE];
+    for (int i = 0; i < ENTRIES; i++) {
+      calls[i % ENTRIES_AT_ONCE] =
+          client.setConfig("key-" + i, "x".repeat(1_000)).toCompletableFuture();
+      if ((i + 1) % ENTRIES_AT_ONCE == 0) {
+        CompletableFuture.allOf(calls).join();
       }
     }
   }

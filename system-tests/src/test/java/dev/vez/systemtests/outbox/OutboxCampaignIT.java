@@ -4,19 +4,16 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import dev.vez.client.BrokerAddress;
-import dev.vez.client.ClientOptions;
 import dev.vez.client.Job;
 import dev.vez.ports.runtime.Conditions;
-import dev.vez.systemtests.harness.BrokerSpec;
-import dev.vez.systemtests.harness.ClusterMember;
+import dev.vez.systemtests.harness.Broker;
+import dev.vez.systemtests.harness.Brokers;
+import dev.vez.systemtests.harness.Cluster;
 import dev.vez.systemtests.harness.Programs;
 import dev.vez.systemtests.harness.TestClient;
-import dev.vez.systemtests.harness.TestCluster;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.sql.Connection;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -25,14 +22,13 @@ import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
@@ -43,8 +39,11 @@ import org.junit.jupiter.api.io.TempDir;
  * <p>An application reads lines "FROM TO", runs a transaction for each number in that range, and
  * prints "done". It rolls back multiples of 3. After an error, it reconnects and takes the next
  * number.
+ *
+ * <p>{@code -Dvez.outbox.transactions=100000} makes the campaign longer.
  */
-@SuppressWarnings("NullAway.Init") // before each test
+@Tag("crashes")
+@Timeout(1_800)
 final class OutboxCampaignIT {
 
   private enum Fault {
@@ -54,6 +53,8 @@ final class OutboxCampaignIT {
   }
 
   private static final Path SHOPS = Path.of("src/test/outbox").toAbsolutePath();
+  private static final int PHASES = 12;
+  private static final int TRANSACTIONS = Integer.getInteger("vez.outbox.transactions", 24_000);
   private static final Duration LIMIT = Duration.ofMinutes(3);
 
   /** While the test holds the lock, a relay stops between publishing rows and deleting them. */
@@ -67,28 +68,24 @@ final class OutboxCampaignIT {
   private final List<Process> shops = new ArrayList<>();
   private final List<RelayProcess> relays = new ArrayList<>();
 
-  @TempDir private static Path root;
-  private Path folder;
-  @AutoClose private Postgres postgres;
-  @AutoClose private TestCluster cluster;
-  @AutoClose private TestClient client;
+  @RegisterExtension final Brokers brokers = new Brokers();
+
+  @TempDir private Path folder;
+  private Postgres postgres;
+  private Cluster cluster;
+  private TestClient client;
 
   @BeforeEach
   void start() throws Exception {
     Programs.assumePythonModules("grpc", "psycopg");
     Programs.assumeInstalled("go");
     assumeTrue(Files.exists(SHOPS.resolve("node_modules")), "requires npm install in " + SHOPS);
-    Files.setPosixFilePermissions(root, PosixFilePermissions.fromString("rwxr-xr-x"));
-    folder = Files.createTempDirectory(root, "campaign");
-    cluster = new TestCluster(BrokerSpec.in(folder).withJvmFlags("-Xmx384m"));
-    cluster.members().forEach(ClusterMember::start);
-    postgres = new Postgres(folder);
+    cluster = brokers.cluster(3).asProcesses("-Xmx384m").start();
+    postgres = brokers.closeLater(new Postgres(folder));
     postgres.createOutbox();
     postgres.sql("CREATE TABLE orders (tenant text, number int);" + GATE);
     startShops();
-    cluster.members().forEach(member -> member.awaitServing(LIMIT));
-    cluster.awaitWhole(LIMIT);
-    client = TestClient.of(cluster.network().stableAddresses(), ClientOptions.DEFAULT);
+    client = brokers.closeLater(cluster.connect());
     client.vez().declareQueue("orders");
     replaceRelays();
   }
@@ -99,23 +96,11 @@ final class OutboxCampaignIT {
     relays.forEach(RelayProcess::close);
   }
 
-  @Test
-  @Tag("long")
-  @Timeout(600)
-  void shouldPublishExactlyWhatWasCommitted() throws Exception {
-    run(3, 200);
-  }
-
-  @Test
-  @Tag("soak")
-  @Timeout(1_800)
-  void shouldPublishExactlyWhatWasCommittedOf100000Transactions() throws Exception {
-    run(12, 2_084);
-  }
-
   /** Each phase has one fault, and {@code size} transactions in each language. */
-  private void run(int phases, int size) throws Exception {
-    for (int phase = 0; phase < phases; phase += 3) {
+  @Test
+  void shouldPublishExactlyWhatWasCommitted() throws Exception {
+    int size = TRANSACTIONS / PHASES / shops.size();
+    for (int phase = 0; phase < PHASES; phase += 3) {
       runPhase(phase, size, Fault.POSTGRES);
       try (Connection late = postgres.connect()) {
         JavaShop.beginOrder(late, "late", phase);
@@ -130,7 +115,7 @@ final class OutboxCampaignIT {
     List<String> committed =
         postgres.sql("SELECT tenant || ' web ' || number FROM orders ORDER BY tenant, number");
     // Only a crash of PostgreSQL may cost an application a transaction.
-    assertThat(committed.size()).isGreaterThan(shops.size() * (phases * size * 2 / 3 - phases));
+    assertThat(committed.size()).isGreaterThan(shops.size() * (PHASES * size * 2 / 3 - PHASES));
     assertThat(drain()).isEqualTo(committed);
   }
 
@@ -157,26 +142,15 @@ final class OutboxCampaignIT {
 
   /** Opens the gate, and kills the leader while a relay publishes the rows that have piled up. */
   private void killLeader() {
-    for (ClusterMember member : cluster.members()) {
-      if (!member.isUp()) {
-        member.start();
-        member.awaitServing(LIMIT);
-      }
-    }
-    AtomicInteger leader = new AtomicInteger();
-    cluster.awaitWhole(LIMIT);
-    Conditions.await("a leader", () -> leader.updateAndGet(_ -> cluster.leader()) != 0);
+    Broker leader = cluster.start().awaitLeader();
     postgres.sql("SELECT pg_advisory_unlock(1), pg_sleep(random() * 0.05)");
-    cluster.member(leader.get()).kill();
+    leader.kill();
   }
 
   private void replaceRelays() throws IOException {
     relays.forEach(RelayProcess::close);
     relays.clear();
-    String address =
-        cluster.network().stableAddresses().stream()
-            .map(BrokerAddress::toString)
-            .collect(Collectors.joining(","));
+    String address = cluster.nodes().stream().map(Broker::url).collect(Collectors.joining(","));
     for (int i = 0; i < 2; i++) {
       relays.add(new RelayProcess(postgres, address));
     }

@@ -2,11 +2,7 @@ package dev.vez.systemtests.outbox;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.vez.app.server.TestConfig;
-import dev.vez.app.server.VezServer;
 import dev.vez.cli.Invocation;
-import dev.vez.cli.demo.LoopbackPorts;
-import dev.vez.client.BrokerAddress;
 import dev.vez.client.Job;
 import dev.vez.client.JobStatus;
 import dev.vez.client.Limits;
@@ -17,6 +13,8 @@ import dev.vez.ports.runtime.Conditions;
 import dev.vez.protos.vez.v1.CreateGroupRequest;
 import dev.vez.protos.vez.v1.NewMessage;
 import dev.vez.protos.vez.v1.VezAdminGrpc;
+import dev.vez.systemtests.harness.Broker;
+import dev.vez.systemtests.harness.Brokers;
 import dev.vez.systemtests.harness.TestClient;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -38,33 +36,38 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests the rules of docs/guides/outbox.md. The tests share a database, a broker and a relay. */
-@Tag("long")
+@Tag("ci")
 @Timeout(180)
-@SuppressWarnings("NullAway.Init") // before all tests
 final class RelayIT {
 
   private static final String REJECTED = "error IS NOT NULL AND retry_at IS NULL";
 
+  @RegisterExtension static final Brokers brokers = new Brokers();
+
   @TempDir private static Path folder;
   @AutoClose private static Postgres postgres;
-  @AutoClose private static VezServer broker;
-  @AutoClose private static TestClient client;
-  @AutoClose private static RelayProcess relay;
+  private static Broker broker;
+  private static TestClient client;
+
+  @SuppressWarnings("NullAway.Init") // startRelay sets it.
+  @AutoClose
+  private static RelayProcess relay;
 
   @BeforeAll
   static void start() throws IOException, InterruptedException {
     postgres = new Postgres(folder);
     postgres.createOutbox();
-    broker = VezServer.start(TestConfig.with(folder.resolve("broker"), "groups.max=1"));
-    client = TestClient.of(new BrokerAddress("127.0.0.1", broker.port()));
+    broker = brokers.start("groups.max=1");
+    client = broker.client();
     startRelay();
   }
 
   private static void startRelay() throws IOException {
-    relay = new RelayProcess(postgres, "127.0.0.1:" + broker.port());
+    relay = new RelayProcess(postgres, broker.url());
     relay.awaitHealth(200);
   }
 
@@ -246,20 +249,18 @@ final class RelayIT {
   void shouldServeOneCellWhileAnotherIsDown() throws IOException {
     relay.close();
     client.vez().declareQueue("cells");
-    String other = "127.0.0.1:" + LoopbackPorts.free();
-    String address = "a=127.0.0.1:%d;b=%s;pin:0=a;pin:1=b".formatted(broker.port(), other);
+    Broker b = brokers.create();
+    String address = "a=%s;b=%s;pin:0=a;pin:1=b".formatted(broker.url(), b.url());
     try (RelayProcess ofCells = new RelayProcess(postgres, address)) {
       fill("cells", "n % 2", 4);
       assertThat(take("cells", 2)).extracting(Job::text).containsExactly("2", "4");
       ofCells.awaitHealth(503);
 
-      try (VezServer _ = VezServer.start(TestConfig.in(folder.resolve("b"), other));
-          TestClient b = TestClient.of(BrokerAddress.parseAll(other).getFirst())) {
-        b.vez().declareQueue("cells");
-        postgres.awaitRows(0, "true");
-        assertThat(b.queueStats("cells").toCompletableFuture().join().getDepth()).isEqualTo(2);
-        ofCells.awaitHealth(200);
-      }
+      b.start().client().vez().declareQueue("cells");
+      postgres.awaitRows(0, "true");
+      assertThat(b.client().queueStats("cells").toCompletableFuture().join().getDepth())
+          .isEqualTo(2);
+      ofCells.awaitHealth(200);
     } finally {
       startRelay();
     }

@@ -1,6 +1,11 @@
 package dev.vez.systemtests.server;
 
+import dev.vez.systemtests.harness.Broker;
 import dev.vez.systemtests.harness.ReceivedMessage;
+import dev.vez.systemtests.harness.TestClient;
+import io.grpc.health.v1.HealthCheckRequest;
+import io.grpc.health.v1.HealthCheckResponse.ServingStatus;
+import io.grpc.health.v1.HealthGrpc;
 import java.util.Objects;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletionStage;
@@ -27,9 +32,17 @@ public final class Answers {
     }
   }
 
+  /** Returns the health of a broker, as a load balancer sees it. */
+  static ServingStatus healthOf(Broker broker) {
+    try (TestClient client = TestClient.of(broker.address())) {
+      return join(client.call(HealthGrpc.getCheckMethod(), HealthCheckRequest.getDefaultInstance()))
+          .getStatus();
+    }
+  }
+
   /** Repeats a call until it succeeds. */
   static <R> R repeated(Supplier<CompletionStage<R>> call) {
-    long end = System.nanoTime() + ClusterProcesses.PATIENCE_NANOS;
+    long end = System.nanoTime() + TimeUnit.MINUTES.toNanos(2);
     while (true) {
       try {
         return join(call.get());

@@ -1,15 +1,15 @@
 package dev.vez.systemtests.server;
 
 import static dev.vez.systemtests.server.Answers.join;
+import static dev.vez.systemtests.server.BackupSteps.backUp;
+import static dev.vez.systemtests.server.BackupSteps.createBackup;
+import static dev.vez.systemtests.server.BackupSteps.outputOf;
+import static dev.vez.systemtests.server.BackupSteps.restore;
+import static dev.vez.systemtests.server.BackupSteps.startWithJobs;
+import static dev.vez.systemtests.server.BackupSteps.vez;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.vez.app.config.Config;
-import dev.vez.app.server.TestConfig;
-import dev.vez.app.server.VezServer;
-import dev.vez.app.tls.GeneratedSecret;
 import dev.vez.cli.Invocation;
-import dev.vez.cli.demo.LoopbackPorts;
-import dev.vez.client.BrokerAddress;
 import dev.vez.client.CancelResult;
 import dev.vez.client.ConsumeOptions;
 import dev.vez.client.Consumer;
@@ -17,9 +17,11 @@ import dev.vez.client.Message;
 import dev.vez.client.Producer;
 import dev.vez.ports.runtime.Conditions;
 import dev.vez.protos.vez.v1.DeclareRequest;
-import dev.vez.protos.vez.v1.GetStatusResponse;
 import dev.vez.protos.vez.v1.SettingsView;
 import dev.vez.protos.vez.v1.VezAdminGrpc;
+import dev.vez.systemtests.harness.Broker;
+import dev.vez.systemtests.harness.Brokers;
+import dev.vez.systemtests.harness.Cluster;
 import dev.vez.systemtests.harness.NewQueue;
 import dev.vez.systemtests.harness.TestClient;
 import java.io.File;
@@ -49,72 +51,79 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A backup of a running broker contains everything, as of one moment. */
-final class BackupIT extends ClusterProcesses {
+final class BackupIT {
 
   private static final int BACKLOG = 5_000;
+
+  @RegisterExtension final Brokers brokers = new Brokers();
 
   @TempDir private Path folder;
 
   @Test
-  @Tag("long")
-  void shouldRestoreEverythingWithRatis() throws IOException, InterruptedException {
+  @Tag("ci")
+  void shouldRestoreEverythingWithRatis() throws IOException {
     shouldRestoreEverythingAsItWas("ratis");
   }
 
   @ParameterizedTest
   @ValueSource(strings = {"standalone", "jraft"})
-  void shouldRestoreEverythingAsItWas(String mode) throws IOException, InterruptedException {
+  void shouldRestoreEverythingAsItWas(String mode) throws IOException {
     Path backups = folder.resolve("backups");
     CountDownLatch mayEnd = new CountDownLatch(1);
     List<String> leased = new CopyOnWriteArrayList<>();
-    try (VezServer server = VezServer.start(TestConfig.in(folder.resolve("old")));
-        TestClient client = connect(server)) {
-      join(client.createQueue(NewQueue.named("jobs")));
-      join(client.createQueue(NewQueue.named("reminders")));
-      join(client.setConfig("concurrency.jobs/*", "7"));
-      assertOverrideSurvivesADeployment(client);
-      schedule(client, "tomorrow", Duration.ofDays(1));
-      schedule(client, "soon", Duration.ofSeconds(2));
-      Jobs.enqueue(client, 0, 100);
-      assertThat(Jobs.consume(client, 30)).isEqualTo(Jobs.numbers(0, 30));
-      try (Consumer _ =
-          client.subscribe(
-              "jobs",
-              ConsumeOptions.DEFAULT.withConcurrency(1).withPrefetch(1),
-              job -> {
-                leased.add(job.text());
-                mayEnd.await();
-              })) {
-        Conditions.await(() -> leased.size() == 1);
-        assertThat(backUp(server, backups)).startsWith("Created backup ");
-        mayEnd.countDown();
-      }
-      Jobs.enqueue(client, 100, 50);
+    Broker old = brokers.start();
+    TestClient client = old.client();
+    join(client.createQueue(NewQueue.named("jobs")));
+    join(client.createQueue(NewQueue.named("reminders")));
+    join(client.setConfig("concurrency.jobs/*", "7"));
+    assertOverrideSurvivesADeployment(client);
+    schedule(client, "tomorrow", Duration.ofDays(1));
+    schedule(client, "soon", Duration.ofSeconds(2));
+    Jobs.enqueue(client, 0, 100);
+    assertThat(Jobs.consume(client, 30)).isEqualTo(Jobs.numbers(0, 30));
+    try (Consumer _ =
+        client.subscribe(
+            "jobs",
+            ConsumeOptions.DEFAULT.withConcurrency(1).withPrefetch(1),
+            job -> {
+              leased.add(job.text());
+              mayEnd.await();
+            })) {
+      Conditions.await(() -> leased.size() == 1);
+      assertThat(outputOf(createBackup(old, backups))).startsWith("Created backup ");
+      mayEnd.countDown();
     }
+    Jobs.enqueue(client, 100, 50);
+    old.stop();
 
-    Path restored = restore(backups, "new");
-    Config config =
-        mode.equals("standalone") ? TestConfig.in(restored) : ofFirstNode(restored, mode);
-    try (VezServer server = VezServer.start(config);
-        TestClient client = connect(server)) {
-      assertThat(join(client.listQueues()).getQueuesList()).hasSize(4);
-      assertThat(Invocation.of("--addr", address(server), "config", "get", "concurrency.jobs/*"))
-          .isEqualTo(new Invocation(0, "concurrency.jobs/*: 7\n", ""));
-      assertOverrideSurvivesADeployment(client);
-      // Also the message on which somebody was working, in its place.
-      assertThat(Jobs.consume(client, 70)).isEqualTo(Jobs.numbers(30, 70));
-      assertThat(join(client.queueStats("jobs")).getDepth()).isZero();
-      checkSchedule(client);
+    Broker restored =
+        mode.equals("standalone")
+            ? brokers.create()
+            : brokers.cluster(1).with("cluster.consensus=" + mode).node(1);
+    outputOf(restore(backups, restored.dataFolder()));
+    checkRestored(restored.start());
+  }
 
-      // No lease of the old broker can be equal to a new one, as both contain the log index.
-      backUp(server, folder.resolve("later"));
-      assertThat(logIndexIn(folder.resolve("later"))).isGreaterThan(1L << 40);
-    }
+  private void checkRestored(Broker broker) throws IOException {
+    TestClient client = broker.client();
+    assertThat(join(client.listQueues()).getQueuesList()).hasSize(4);
+    assertThat(broker.invoke("config", "get", "concurrency.jobs/*"))
+        .isEqualTo(new Invocation(0, "concurrency.jobs/*: 7\n", ""));
+    assertOverrideSurvivesADeployment(client);
+    // Also the message on which somebody was working, in its place.
+    assertThat(Jobs.consume(client, 70)).isEqualTo(Jobs.numbers(30, 70));
+    assertThat(join(client.queueStats("jobs")).getDepth()).isZero();
+    checkSchedule(client);
+
+    // No lease of the old broker can be equal to a new one, as both contain the log index.
+    backUp(broker, folder.resolve("later"));
+    assertThat(logIndexIn(folder.resolve("later"))).isGreaterThan(1L << 40);
   }
 
   private static void schedule(TestClient client, String name, Duration delay) {
@@ -135,61 +144,52 @@ final class BackupIT extends ClusterProcesses {
   }
 
   @Test
-  @Tag("cluster")
-  @Tag("long")
-  @Tag("rotation-0")
-  void shouldRestoreWhatWasAcceptedBeforeTheBackupOfALostCluster()
-      throws IOException, InterruptedException {
+  @Tag("clusters")
+  void shouldRestoreWhatWasAcceptedBeforeTheBackupOfALostCluster() {
     Path backups = folder.resolve("backups");
-    startAll("jraft");
-    int leader = leader(awaitStatus(1, ClusterProcesses::hasAllNodes));
-    int other = leader % 3 + 1;
-    try (TestClient client = client(1)) {
-      join(client.createQueue(NewQueue.named("jobs")));
-    }
-    JobLoad load = new JobLoad(client(1, 2, 3), BACKLOG);
+    Cluster cluster = brokers.cluster(3).asProcesses("-Xmx512m").start();
+    Broker leader = cluster.awaitLeader();
+    Broker other = cluster.others(leader.node()).getFirst();
+    join(leader.client().createQueue(NewQueue.named("jobs")));
+
+    JobLoad load = new JobLoad(cluster.connect(), BACKLOG);
     long beganNanos;
     long endedNanos;
     try (load) {
       Conditions.await(() -> load.accepted.size() >= BACKLOG);
       CompletableFuture<Invocation> interrupted = backUpSlowly(other, backups);
       Conditions.await(() -> bytesIn(backups) > 0);
-      node(leader).kill();
+      leader.kill();
       assertThat(join(interrupted).code()).isNotZero();
       assertThat(list(backups)).isEmpty();
-      awaitStatus(other, status -> leader(status) != 0 && leader(status) != leader);
+      cluster.awaitLeader();
 
       beganNanos = System.nanoTime();
       CompletableFuture<Invocation> created = backUpSlowly(other, backups);
       while (!created.isDone()) {
         // If the command were killed now, this is what it would leave.
-        assertThat(Invocation.of("backup", "verify", backups.toString()).err())
+        assertThat(vez("backup", "verify", backups).err())
             .matches("|Error: there is no backup in .*\n");
       }
       assertThat(join(created).err()).isEmpty();
       endedNanos = System.nanoTime();
       int acked = load.acked.size();
       Conditions.await(() -> load.acked.size() > acked + 100);
-      nodes.values().forEach(ServerProcess::kill);
+      cluster.others(leader.node()).forEach(Broker::kill);
     }
 
-    Invocation restored =
-        Invocation.of(
-            "backup", "restore", backups.toString(), "--data-dir", folderOf(4).toString());
-    assertThat(restored.err()).isEmpty();
-    startAlone(4);
-    try (TestClient client = client(4)) {
-      List<Integer> restoredJobs = JobLoad.drain(client);
-      assertThat(restoredJobs).doesNotHaveDuplicates();
-      Set<Integer> jobs = new HashSet<>(restoredJobs);
-      for (Map.Entry<Integer, Long> sent : load.sent.entrySet()) {
-        int job = sent.getKey();
-        if (sent.getValue() > endedNanos || isBefore(beganNanos, load.acked.get(job))) {
-          assertThat(jobs).doesNotContain(job);
-        } else if (isBefore(beganNanos, load.accepted.get(job))
-            && !isBefore(endedNanos, load.ackSent.get(job))) {
-          assertThat(jobs).contains(job);
-        }
+    Broker restored = brokers.create();
+    outputOf(restore(backups, restored.dataFolder()));
+    List<Integer> restoredJobs = JobLoad.drain(restored.start().client());
+    assertThat(restoredJobs).doesNotHaveDuplicates();
+    Set<Integer> jobs = new HashSet<>(restoredJobs);
+    for (Map.Entry<Integer, Long> sent : load.sent.entrySet()) {
+      int job = sent.getKey();
+      if (sent.getValue() > endedNanos || isBefore(beganNanos, load.acked.get(job))) {
+        assertThat(jobs).doesNotContain(job);
+      } else if (isBefore(beganNanos, load.accepted.get(job))
+          && !isBefore(endedNanos, load.ackSent.get(job))) {
+        assertThat(jobs).contains(job);
       }
     }
   }
@@ -197,71 +197,56 @@ final class BackupIT extends ClusterProcesses {
   @Test
   void shouldCopyOnlyWhatHasChanged() throws IOException {
     Path backups = folder.resolve("backups");
-    try (VezServer server = VezServer.start(TestConfig.in(folder.resolve("old")));
-        TestClient client = connect(server)) {
-      join(client.createQueue(NewQueue.named("jobs")));
-      Jobs.enqueue(client, 0, 1_000);
-      backUp(server, backups);
-      long first = bytesIn(backups);
-      backUp(server, backups);
+    Broker broker = startWithJobs(brokers.create(), 1_000);
+    backUp(broker, backups);
+    long first = bytesIn(backups);
+    backUp(broker, backups);
 
-      assertThat(bytesIn(backups) - first).isLessThan(first / 2);
-    }
+    assertThat(bytesIn(backups) - first).isLessThan(first / 2);
     List<String> both = list(backups);
     assertThat(both).hasSize(2);
 
-    assertThat(Invocation.of("backup", "delete", backups.toString(), both.getFirst()).code())
-        .isZero();
-    assertThat(Invocation.of("backup", "verify", backups.toString()))
+    assertThat(vez("backup", "delete", backups, both.getFirst()).code()).isZero();
+    assertThat(vez("backup", "verify", backups))
         .isEqualTo(new Invocation(0, "1 backup is intact\n", ""));
   }
 
   @Test
   void shouldKeepTheLatestBackupsAndThoseOfALostBroker() {
     Path backups = folder.resolve("backups");
-    try (VezServer lost = VezServer.start(TestConfig.in(folder.resolve("lost")))) {
-      backUp(lost, backups);
-    }
+    backUp(brokers.start(), backups);
     List<String> created = new ArrayList<>(list(backups));
-    try (VezServer empty = VezServer.start(TestConfig.in(folder.resolve("empty")))) {
-      for (int i = 0; i < 3; i++) {
-        Invocation.of("--addr", address(empty), "backup", "create", backups.toString(), "--keep=2");
-        created.add(list(backups).getLast());
-      }
+    Broker empty = brokers.start();
+    for (int i = 0; i < 3; i++) {
+      empty.invoke("backup", "create", backups, "--keep=2");
+      created.add(list(backups).getLast());
     }
 
     assertThat(list(backups)).containsExactly(created.get(0), created.get(2), created.get(3));
-    assertThat(Invocation.of("backup", "verify", backups.toString()).code()).isZero();
+    assertThat(vez("backup", "verify", backups).code()).isZero();
   }
 
   @Test
   void shouldContinueAnInterruptedBackup() throws IOException {
     Path backups = folder.resolve("backups");
-    try (VezServer server = VezServer.start(TestConfig.in(folder.resolve("old")));
-        TestClient client = connect(server)) {
-      join(client.createQueue(NewQueue.named("jobs")));
-      Jobs.enqueue(client, 0, 10);
-      backUp(server, backups);
-      // As if the command had ended before it wrote the manifest.
-      Files.delete(filesIn(backups, ".manifest").getFirst());
-      List<Path> tables = filesIn(backups, ".sst");
-      Files.setLastModifiedTime(tables.getFirst(), FileTime.from(Instant.EPOCH));
-      backUp(server, backups);
+    Broker broker = startWithJobs(brokers.create(), 10);
+    backUp(broker, backups);
+    // As if the command had ended before it wrote the manifest.
+    Files.delete(filesIn(backups, ".manifest").getFirst());
+    List<Path> tables = filesIn(backups, ".sst");
+    Files.setLastModifiedTime(tables.getFirst(), FileTime.from(Instant.EPOCH));
+    backUp(broker, backups);
 
-      assertThat(Files.readString(filesIn(backups, ".manifest").getFirst()))
-          .contains(tables.getFirst().getFileName().toString());
-      assertThat(Files.getLastModifiedTime(tables.getFirst()).toInstant()).isEqualTo(Instant.EPOCH);
-    }
-    assertThat(Invocation.of("backup", "verify", backups.toString()).out())
-        .isEqualTo("1 backup is intact\n");
+    assertThat(Files.readString(filesIn(backups, ".manifest").getFirst()))
+        .contains(tables.getFirst().getFileName().toString());
+    assertThat(Files.getLastModifiedTime(tables.getFirst()).toInstant()).isEqualTo(Instant.EPOCH);
+    assertThat(vez("backup", "verify", backups).out()).isEqualTo("1 backup is intact\n");
   }
 
   @Test
   void shouldDeleteWhatInterruptedBackupsHaveLeft() throws IOException {
     Path backups = folder.resolve("backups");
-    try (VezServer server = VezServer.start(TestConfig.in(folder.resolve("old")))) {
-      backUp(server, backups);
-    }
+    backUp(brokers.start(), backups);
     List<Path> left = new ArrayList<>();
     for (String name :
         List.of(
@@ -278,8 +263,7 @@ final class BackupIT extends ClusterProcesses {
       kept.add(Files.createFile(backups.resolve(foreign)));
       Files.setLastModifiedTime(kept.getLast(), FileTime.from(Instant.EPOCH));
     }
-    Invocation deleted =
-        Invocation.of("backup", "delete", backups.toString(), list(backups).getFirst());
+    Invocation deleted = vez("backup", "delete", backups, list(backups).getFirst());
 
     assertThat(deleted.err()).isEmpty();
     assertThat(filesIn(backups, "")).containsExactlyInAnyOrderElementsOf(kept);
@@ -287,23 +271,22 @@ final class BackupIT extends ClusterProcesses {
 
   @Test
   void shouldReportTheTimeOfTheLatestBackup() throws IOException, InterruptedException {
-    int port = LoopbackPorts.free();
-    Config config = TestConfig.with(folder.resolve("old"), "http.listen_addr=127.0.0.1:" + port);
     long before = Instant.now().getEpochSecond();
-    try (VezServer server = VezServer.start(config)) {
-      assertThat(latestBackup(port)).isEmpty();
-      backUp(server, folder.resolve("backups"));
-    }
-    try (VezServer _ = VezServer.start(config)) {
-      assertThat(latestBackup(port))
-          .hasValueSatisfying(
-              seconds -> assertThat(seconds).isBetween(before, Instant.now().getEpochSecond()));
-    }
+    Broker broker = brokers.create().withHttp().start();
+    assertThat(latestBackup(broker)).isEmpty();
+    backUp(broker, folder.resolve("backups"));
+
+    broker.start();
+
+    assertThat(latestBackup(broker))
+        .hasValueSatisfying(
+            seconds -> assertThat(seconds).isBetween(before, Instant.now().getEpochSecond()));
   }
 
-  private static Optional<Long> latestBackup(int port) throws IOException, InterruptedException {
+  private static Optional<Long> latestBackup(Broker broker)
+      throws IOException, InterruptedException {
     try (HttpClient http = HttpClient.newHttpClient()) {
-      URI page = URI.create("http://127.0.0.1:" + port + "/metrics");
+      URI page = URI.create(broker.httpUrl() + "/metrics");
       return Pattern.compile("(?m)^vez_backup_latest_timestamp_seconds\\{.*} (.+)$")
           .matcher(
               http.send(HttpRequest.newBuilder(page).build(), HttpResponse.BodyHandlers.ofString())
@@ -332,49 +315,18 @@ final class BackupIT extends ClusterProcesses {
             });
   }
 
-  private static Config ofFirstNode(Path folder, String consensus) {
-    return TestConfig.with(
-        folder,
-        "server.listen_addr=127.0.0.1:" + LoopbackPorts.free(),
-        "cluster.enabled=true",
-        "cluster.consensus=" + consensus,
-        "cluster.secret=" + GeneratedSecret.create(),
-        "cluster.bind_addr=127.0.0.1:" + LoopbackPorts.free());
-  }
-
   private static boolean isBefore(long nanos, @Nullable Long event) {
     return event != null && event < nanos;
   }
 
-  private static int leader(GetStatusResponse status) {
-    return Math.toIntExact(status.getGroup().getLeaderNodeId());
-  }
-
   /** Starts a backup that takes some seconds. */
-  private CompletableFuture<Invocation> backUpSlowly(int node, Path backups) {
+  private static CompletableFuture<Invocation> backUpSlowly(Broker node, Path backups) {
     return CompletableFuture.supplyAsync(
-        () ->
-            Invocation.of(
-                "--addr", addressOf(node), "backup", "create", backups.toString(), "--rate=1"));
-  }
-
-  private static String backUp(VezServer server, Path backups) {
-    Invocation created =
-        Invocation.of("--addr", address(server), "backup", "create", backups.toString());
-    assertThat(created.err()).isEmpty();
-    return created.out();
-  }
-
-  private Path restore(Path backups, String name) {
-    Path restored = folder.resolve(name);
-    Invocation done =
-        Invocation.of("backup", "restore", backups.toString(), "--data-dir", restored.toString());
-    assertThat(done.err()).isEmpty();
-    return restored;
+        () -> node.invoke("backup", "create", backups, "--rate=1"));
   }
 
   private static List<String> list(Path backups) {
-    return Invocation.of("backup", "list", backups.toString())
+    return vez("backup", "list", backups)
         .out()
         .lines()
         .skip(1)
@@ -396,13 +348,5 @@ final class BackupIT extends ClusterProcesses {
   private static long bytesIn(Path backups) {
     File[] files = backups.toFile().listFiles();
     return files == null ? 0 : Arrays.stream(files).mapToLong(File::length).sum();
-  }
-
-  private static TestClient connect(VezServer server) {
-    return TestClient.of(new BrokerAddress("127.0.0.1", server.port()));
-  }
-
-  private static String address(VezServer server) {
-    return "http://127.0.0.1:" + server.port();
   }
 }

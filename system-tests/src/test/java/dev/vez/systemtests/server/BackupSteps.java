@@ -5,10 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.vez.app.server.StartFailure;
-import dev.vez.app.server.TestConfig;
-import dev.vez.app.server.VezServer;
 import dev.vez.cli.Invocation;
-import dev.vez.client.BrokerAddress;
+import dev.vez.systemtests.harness.Broker;
 import dev.vez.systemtests.harness.NewQueue;
 import dev.vez.systemtests.harness.TestClient;
 import java.io.IOException;
@@ -24,37 +22,20 @@ final class BackupSteps {
   private BackupSteps() {}
 
   /** Starts a broker with messages in the queue {@code jobs}, numbered from 0. */
-  static VezServer brokerWithJobs(Path data, int count) {
-    VezServer server = VezServer.start(TestConfig.in(data));
-    try (TestClient client = connect(server)) {
-      join(client.createQueue(NewQueue.named("jobs")));
-      Jobs.enqueue(client, 0, count);
-    }
-    return server;
+  static Broker startWithJobs(Broker broker, int count) {
+    TestClient client = broker.start().client();
+    join(client.createQueue(NewQueue.named("jobs")));
+    Jobs.enqueue(client, 0, count);
+    return broker;
   }
 
-  static TestClient connect(VezServer server) {
-    return TestClient.of(new BrokerAddress("127.0.0.1", server.port()));
-  }
-
-  static String address(VezServer server) {
-    return "http://127.0.0.1:" + server.port();
-  }
-
-  /** Runs {@code vez} with the text of each argument. */
+  /** Runs a command that needs no broker. */
   static Invocation vez(Object... arguments) {
     return Invocation.of(Stream.of(arguments).map(String::valueOf).toArray(String[]::new));
   }
 
-  /** Runs a command whose arguments contain no blanks. Expects success, and returns the output. */
-  static String runAt(String address, String command) {
-    Invocation run = Invocation.of(("--addr " + address + " " + command).split(" ", -1));
-    assertThat(run.code()).as("%s: %s", command, run.err()).isZero();
-    return run.out();
-  }
-
-  static Invocation createBackup(VezServer server, Object target) {
-    return vez("--addr", address(server), "backup", "create", target);
+  static Invocation createBackup(Broker broker, Object target) {
+    return broker.invoke("backup", "create", target);
   }
 
   static Invocation restore(Object target, Path data) {
@@ -75,21 +56,21 @@ final class BackupSteps {
   }
 
   /** Creates a backup, and returns its name. */
-  static String backUp(VezServer server, Object target) {
-    return outputOf(createBackup(server, target)).split(" ", -1)[2];
+  static String backUp(Broker broker, Object target) {
+    return outputOf(createBackup(broker, target)).split(" ", -1)[2];
   }
 
   /** Starts a broker with a data folder, and expects exactly this many numbered messages. */
   static void assertHasJobs(Path data, int count) {
-    try (VezServer server = VezServer.start(TestConfig.in(data));
-        TestClient client = connect(server)) {
+    try (Broker broker = Broker.at(data).start()) {
+      TestClient client = broker.client();
       assertThat(join(client.queueStats("jobs")).getDepth()).isEqualTo(count);
       assertThat(Jobs.consume(client, count)).isEqualTo(Jobs.numbers(0, count));
     }
   }
 
   static void assertDoesNotStart(Path data) {
-    assertThatThrownBy(() -> VezServer.start(TestConfig.in(data)).close())
+    assertThatThrownBy(() -> Broker.at(data).start().close())
         .isInstanceOf(StartFailure.class)
         .hasMessageContainingAll("is incomplete", "vez backup restore", "Run that command again");
   }

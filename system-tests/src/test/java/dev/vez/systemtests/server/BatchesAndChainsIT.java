@@ -1,19 +1,18 @@
 package dev.vez.systemtests.server;
 
+import static dev.vez.systemtests.server.BackupSteps.createBackup;
+import static dev.vez.systemtests.server.BackupSteps.outputOf;
+import static dev.vez.systemtests.server.BackupSteps.restore;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
-import dev.vez.cli.Invocation;
 import dev.vez.ports.runtime.Conditions;
 import dev.vez.protos.vez.v1.BatchCounts;
 import dev.vez.protos.vez.v1.BatchRef;
 import dev.vez.protos.vez.v1.CloseBatchRequest;
-import dev.vez.protos.vez.v1.ClusterAdminGrpc;
 import dev.vez.protos.vez.v1.DeclareRequest;
 import dev.vez.protos.vez.v1.Delivery;
 import dev.vez.protos.vez.v1.Done;
-import dev.vez.protos.vez.v1.GetStatusRequest;
-import dev.vez.protos.vez.v1.GetStatusResponse;
 import dev.vez.protos.vez.v1.NewMessage;
 import dev.vez.protos.vez.v1.PublishRequest;
 import dev.vez.protos.vez.v1.PublishResponse;
@@ -23,6 +22,9 @@ import dev.vez.protos.vez.v1.RetryKey;
 import dev.vez.protos.vez.v1.SettleRequest;
 import dev.vez.protos.vez.v1.VezAdminGrpc;
 import dev.vez.protos.vez.v1.VezServiceGrpc;
+import dev.vez.systemtests.harness.Broker;
+import dev.vez.systemtests.harness.Brokers;
+import dev.vez.systemtests.harness.Cluster;
 import dev.vez.systemtests.harness.TestClient;
 import io.grpc.MethodDescriptor;
 import java.io.IOException;
@@ -40,11 +42,11 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
@@ -52,10 +54,8 @@ import org.junit.jupiter.api.io.TempDir;
  * restore. The system property {@code vez.batch.members} lowers the size, to 1,000 or more; the
  * chain has a step for every hundred members.
  */
-@Tag("long")
-@Tag("rotation-6")
-@Tag("cluster")
-final class BatchesAndChainsIT extends ClusterProcesses {
+@Tag("clusters")
+final class BatchesAndChainsIT {
   private static final int MEMBERS = Integer.getInteger("vez.batch.members", 100_000);
   private static final int STEPS = MEMBERS / 100;
   private static final int FAILING_EVERY = 100;
@@ -63,24 +63,25 @@ final class BatchesAndChainsIT extends ClusterProcesses {
   private static final int KILLS_PER_QUEUE = 4;
   private static final Duration LIMIT = Duration.ofMinutes(10);
 
+  @RegisterExtension final Brokers brokers = new Brokers();
+
   @TempDir private Path backups;
 
   @Test
   void shouldReleaseOneFollowUpAndRunEachStepOnce() throws Exception {
-    startAll("jraft");
-    int _ = leader();
-    try (TestClient client = client(1, 2, 3);
-        Workers workers = new Workers(1, 2, 3)) {
+    Cluster cluster = brokers.cluster(3).asProcesses("-Xmx512m").start();
+    try (TestClient client = cluster.connect();
+        Workers workers = new Workers(cluster.nodes())) {
       List.of("rows", "mail", "chain").forEach(queue -> declare(client, queue));
       workers.start();
       publish(client, "chain", List.of(numbered(0).setIdempotencyKey("first").build()));
       BatchRef batch = open(client);
       addMembers(client, batch, 0, MEMBERS / 4);
-      killLeader();
+      killLeader(cluster);
       addMembers(client, batch, MEMBERS / 4, MEMBERS / 2);
       CompletableFuture<Void> rest =
           CompletableFuture.runAsync(() -> addMembers(client, batch, MEMBERS / 2, MEMBERS));
-      killLeader();
+      killLeader(cluster);
       rest.get();
       repeated(
           client,
@@ -93,31 +94,22 @@ final class BatchesAndChainsIT extends ClusterProcesses {
 
       // On a busy machine, the leader can change at any time.
       Conditions.await(
-          "a backup",
-          LIMIT,
-          () ->
-              Invocation.of("--addr", addressOf(leader()), "backup", "create", backups.toString())
-                  .err()
-                  .isEmpty());
+          "a backup", LIMIT, () -> createBackup(cluster.awaitLeader(), backups).err().isEmpty());
       assertThat(workers.followUps).as("the last member has not ended").isEmpty();
       workers.mayFinish = true;
-      killLeader();
+      killLeader(cluster);
 
       workers.awaitEnd(client);
       assertThat(workers.members).hasSize(MEMBERS);
       assertThat(workers.steps).hasSize(STEPS);
       assertThat(workers.kills).hasValueGreaterThan(KILLS_PER_QUEUE);
     }
-    nodes.values().forEach(ServerProcess::kill);
+    cluster.nodes().forEach(Broker::kill);
 
-    assertThat(
-            Invocation.of(
-                    "backup", "restore", backups.toString(), "--data-dir", folderOf(4).toString())
-                .err())
-        .isEmpty();
-    startAlone(4);
-    try (TestClient client = client(4);
-        Workers workers = new Workers(4)) {
+    Broker restored = brokers.create().asProcess("-Xmx512m");
+    outputOf(restore(backups, restored.dataFolder()));
+    TestClient client = restored.start().client();
+    try (Workers workers = new Workers(List.of(restored))) {
       workers.mayFinish = true;
       workers.start();
       workers.awaitEnd(client);
@@ -125,31 +117,11 @@ final class BatchesAndChainsIT extends ClusterProcesses {
     }
   }
 
-  /** Waits until the cluster is complete, and returns its leader. */
-  private int leader() {
-    try (TestClient client = client(1, 2, 3)) {
-      AtomicLong leader = new AtomicLong();
-      Conditions.await(
-          "a leader",
-          LIMIT,
-          () -> {
-            GetStatusResponse status =
-                repeated(
-                    client,
-                    ClusterAdminGrpc.getGetStatusMethod(),
-                    GetStatusRequest.getDefaultInstance());
-            leader.set(status.getGroup().getLeaderNodeId());
-            return hasAllNodes(status);
-          });
-      return Math.toIntExact(leader.get());
-    }
-  }
-
-  private void killLeader() throws IOException, InterruptedException {
-    int leader = leader();
-    node(leader).kill();
-    start(leader, "jraft");
-    node(leader).awaitPort();
+  private static void killLeader(Cluster cluster) {
+    cluster.awaitWhole();
+    Broker leader = cluster.awaitLeader();
+    leader.kill();
+    leader.start();
   }
 
   private static void declare(TestClient client, String queue) {
@@ -211,7 +183,7 @@ final class BatchesAndChainsIT extends ClusterProcesses {
   }
 
   /** Worker processes that are killed now and then with their jobs, and replaced. */
-  private final class Workers implements AutoCloseable {
+  private static final class Workers implements AutoCloseable {
     final Set<Integer> members = ConcurrentHashMap.newKeySet();
 
     /** The IDs under which each step of the chain was delivered. A fork has two. */
@@ -226,7 +198,7 @@ final class BatchesAndChainsIT extends ClusterProcesses {
     /** Number of processes that were killed while they held jobs. */
     final AtomicInteger kills = new AtomicInteger();
 
-    private final List<String> brokers;
+    private final List<String> addresses;
     private final ExecutorService threads = Executors.newCachedThreadPool();
     private final List<Future<?>> running = new ArrayList<>();
 
@@ -235,8 +207,8 @@ final class BatchesAndChainsIT extends ClusterProcesses {
 
     private boolean isClosed;
 
-    Workers(int... nodes) {
-      brokers = IntStream.of(nodes).mapToObj(BatchesAndChainsIT.this::addressOf).toList();
+    Workers(List<Broker> nodes) {
+      addresses = nodes.stream().map(Broker::url).toList();
     }
 
     void start() {
@@ -256,7 +228,7 @@ final class BatchesAndChainsIT extends ClusterProcesses {
       if (isClosed) {
         return null;
       }
-      processes.add(RelayWorker.start(brokers, List.of("rows", "rows", "mail", "chain")));
+      processes.add(RelayWorker.start(addresses, List.of("rows", "rows", "mail", "chain")));
       return processes.getLast();
     }
 

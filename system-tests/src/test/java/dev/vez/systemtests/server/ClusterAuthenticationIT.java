@@ -1,42 +1,43 @@
 package dev.vez.systemtests.server;
 
 import static dev.vez.systemtests.server.Answers.join;
+import static dev.vez.systemtests.server.Answers.repeated;
 
 import com.google.protobuf.ByteString;
-import dev.vez.app.tls.GeneratedSecret;
 import dev.vez.client.VezException;
 import dev.vez.ports.runtime.Conditions;
+import dev.vez.systemtests.harness.Broker;
+import dev.vez.systemtests.harness.Brokers;
+import dev.vez.systemtests.harness.Cluster;
 import dev.vez.systemtests.harness.TestClient;
-import java.nio.file.Path;
 import java.util.Map;
 import java.util.concurrent.CompletionException;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
 @Timeout(300)
+@Tag("ci")
 final class ClusterAuthenticationIT {
 
-  private static final String ROOT = "a-bootstrap-key-of-more-than-32-characters";
+  @RegisterExtension final Brokers brokers = new Brokers();
 
   /** An operator may forget the section {@code [auth]} on some nodes. */
   @Test
-  void shouldRequireKeysAtNodesWithoutABootstrapKey(@TempDir Path folder) {
-    String secret = "cluster.secret=" + GeneratedSecret.create();
-    try (TappedCluster cluster = new TappedCluster(folder, secret)) {
-      for (int node = 1; node <= TappedCluster.NODES; node++) {
-        cluster.start(node);
-      }
-      cluster.awaitWhole();
-      cluster.enqueueAtEachNode("anonymous");
+  void shouldRequireKeysAtNodesWithoutABootstrapKey() {
+    Cluster cluster = brokers.cluster(3).start();
+    cluster.node(1).client().vez().declareQueue("orders");
+    for (Broker node : cluster.nodes()) {
+      repeated(() -> node.client().enqueue("orders", Map.of(), ByteString.EMPTY));
+    }
 
-      cluster.start(1, "auth.bootstrap_apikey=" + ROOT);
+    cluster.node(1).withApiKey().start();
 
-      for (int node = 1; node <= TappedCluster.NODES; node++) {
-        try (TestClient anonymous = cluster.client(node)) {
-          Conditions.await(
-              "node " + node + " to require API keys", () -> isUnauthenticated(anonymous));
-        }
+    for (Broker node : cluster.nodes()) {
+      try (TestClient anonymous = TestClient.of(node.address())) {
+        Conditions.await(
+            "node " + node.node() + " to require API keys", () -> isUnauthenticated(anonymous));
       }
     }
   }

@@ -1,21 +1,21 @@
 package dev.vez.systemtests.server;
 
-import static dev.vez.systemtests.server.BackupSteps.address;
-import static dev.vez.systemtests.server.BackupSteps.brokerWithJobs;
 import static dev.vez.systemtests.server.BackupSteps.errorOf;
 import static dev.vez.systemtests.server.BackupSteps.filesIn;
 import static dev.vez.systemtests.server.BackupSteps.outputOf;
+import static dev.vez.systemtests.server.BackupSteps.startWithJobs;
 import static dev.vez.systemtests.server.BackupSteps.vez;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.vez.adapters.rocksdb.folder.StoreFolders;
 import dev.vez.app.runtime.FilePermissions;
-import dev.vez.app.server.VezServer;
 import dev.vez.cli.DemoNode;
 import dev.vez.cli.demo.LoopbackPorts;
 import dev.vez.client.BrokerAddress;
 import dev.vez.ports.runtime.Conditions;
+import dev.vez.systemtests.harness.Broker;
+import dev.vez.systemtests.harness.Brokers;
 import dev.vez.systemtests.harness.Programs;
 import dev.vez.systemtests.harness.TestClient;
 import java.io.File;
@@ -28,17 +28,20 @@ import java.util.List;
 import org.assertj.core.api.Assertions;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Backs up, restores and salvages as the user of the image. As in a container, this user can write
  * only to volumes, and each volume contains a {@code lost+found} that only root can read.
  */
-@Tag("long")
+@Tag("extended")
 final class ContainerUserIT {
 
   private static final int USER = 65532;
   private static final int JOBS = 10;
+
+  @RegisterExtension final Brokers brokers = new Brokers();
 
   @TempDir private Path root;
 
@@ -52,9 +55,8 @@ final class ContainerUserIT {
     Path restored = volume("restored");
     Path data = volume("data");
 
-    try (VezServer server = brokerWithJobs(root.resolve("old"), JOBS)) {
-      outputOf(Commands.run(root, vez, "backup", "create", backups, "--addr", address(server)));
-    }
+    Broker old = startWithJobs(brokers.create(), JOBS);
+    outputOf(Commands.run(root, vez, "backup", "create", backups, "--addr", old.url()));
     Path foreign = Files.createDirectory(root.resolve("foreign"));
     assertThat(
             errorOf(Commands.run(root, vez, "backup", "restore", backups, "--data-dir", foreign)))

@@ -1,10 +1,8 @@
 package dev.vez.systemtests.server;
 
-import static dev.vez.systemtests.server.BackupSteps.address;
 import static dev.vez.systemtests.server.BackupSteps.assertDoesNotStart;
 import static dev.vez.systemtests.server.BackupSteps.assertHasJobs;
 import static dev.vez.systemtests.server.BackupSteps.backUp;
-import static dev.vez.systemtests.server.BackupSteps.brokerWithJobs;
 import static dev.vez.systemtests.server.BackupSteps.createBackup;
 import static dev.vez.systemtests.server.BackupSteps.errorOf;
 import static dev.vez.systemtests.server.BackupSteps.filesIn;
@@ -12,12 +10,14 @@ import static dev.vez.systemtests.server.BackupSteps.flipBit;
 import static dev.vez.systemtests.server.BackupSteps.largestTableIn;
 import static dev.vez.systemtests.server.BackupSteps.outputOf;
 import static dev.vez.systemtests.server.BackupSteps.restore;
+import static dev.vez.systemtests.server.BackupSteps.startWithJobs;
 import static dev.vez.systemtests.server.BackupSteps.vez;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.vez.app.server.VezServer;
 import dev.vez.cli.Invocation;
+import dev.vez.systemtests.harness.Broker;
+import dev.vez.systemtests.harness.Brokers;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -26,10 +26,10 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -40,8 +40,8 @@ final class DamagedBackupIT {
 
   private static final int JOBS = 10;
 
-  @TempDir private static Path shared;
-  private static VezServer server;
+  @RegisterExtension static final Brokers brokers = new Brokers();
+  private static Broker broker;
   private static String older;
   private static String newer;
 
@@ -63,21 +63,16 @@ final class DamagedBackupIT {
 
   @BeforeAll
   static void createTwoBackups() {
-    server = brokerWithJobs(shared.resolve("data"), JOBS);
-    older = backUp(server, shared.resolve("backups"));
-    newer = backUp(server, shared.resolve("backups"));
-  }
-
-  @AfterAll
-  static void stop() {
-    server.close();
+    broker = startWithJobs(brokers.create(), JOBS);
+    older = backUp(broker, brokers.folder().resolve("backups"));
+    newer = backUp(broker, brokers.folder().resolve("backups"));
   }
 
   @BeforeEach
   void copyThem() throws IOException {
     backups = Files.createDirectory(folder.resolve("backups"));
     data = folder.resolve("data");
-    for (Path file : filesIn(shared.resolve("backups"))) {
+    for (Path file : filesIn(brokers.folder().resolve("backups"))) {
       Files.copy(file, backups.resolve(file.getFileName()));
     }
   }
@@ -146,7 +141,7 @@ final class DamagedBackupIT {
     errorOf(restore(backups, data));
     outputOf(vez("backup", "restore", backups, "--data-dir", data, "--backup", older));
     assertHasJobs(data, JOBS);
-    for (String id : List.of(older, backUp(server, backups))) {
+    for (String id : List.of(older, backUp(broker, backups))) {
       Invocation deleted = vez("backup", "delete", backups, id);
       assertThat(deleted.code()).isZero();
       assertThat(deleted.err()).contains("no disk space was freed", newer);
@@ -160,12 +155,12 @@ final class DamagedBackupIT {
   void shouldReplaceADamagedFileInsteadOfSharingIt() throws IOException {
     Path table = largestTableIn(backups);
     flipBit(table);
-    outputOf(vez("--addr", address(server), "backup", "create", backups, "--quick"));
+    outputOf(broker.invoke("backup", "create", backups, "--quick"));
     assertThat(errorOf(vez("backup", "verify", backups)))
         .contains("3 of 3 backups", older, newer, table.getFileName() + " is damaged")
         .contains("run \"vez backup create\"");
 
-    Invocation created = createBackup(server, backups);
+    Invocation created = createBackup(broker, backups);
 
     assertThat(created.code()).isZero();
     assertThat(created.err()).contains(table.getFileName() + " is damaged; copying it again");
@@ -181,7 +176,7 @@ final class DamagedBackupIT {
     Path victim = Files.writeString(folder.resolve("victim"), "unchanged");
     Files.createSymbolicLink(Path.of(table + ".part"), victim);
 
-    backUp(server, backups);
+    backUp(broker, backups);
 
     outputOf(restore(backups, data));
     assertThat(victim).hasContent("unchanged");
@@ -218,7 +213,7 @@ final class DamagedBackupIT {
     Files.move(backups.resolve(older + ".manifest"), manifest);
     forge("name .*", "name " + future).apply(manifest);
 
-    Invocation created = createBackup(server, backups);
+    Invocation created = createBackup(broker, backups);
 
     assertThat(created.code()).isZero();
     assertThat(created.err()).contains(future + " is dated later", "clock");

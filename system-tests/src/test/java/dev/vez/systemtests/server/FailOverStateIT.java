@@ -15,16 +15,16 @@ import dev.vez.client.VezException;
 import dev.vez.protos.fila.v1.PerFairnessKeyStats;
 import dev.vez.protos.fila.v1.QueueInfo;
 import dev.vez.protos.vez.v1.Delivery;
-import dev.vez.protos.vez.v1.GetStatusResponse;
-import dev.vez.protos.vez.v1.GroupReplica;
 import dev.vez.protos.vez.v1.ReceiveRequest;
 import dev.vez.protos.vez.v1.RedriveRequest;
 import dev.vez.protos.vez.v1.VezAdminGrpc;
 import dev.vez.protos.vez.v1.VezServiceGrpc;
+import dev.vez.systemtests.harness.Broker;
+import dev.vez.systemtests.harness.Brokers;
+import dev.vez.systemtests.harness.Cluster;
 import dev.vez.systemtests.harness.NewQueue;
 import dev.vez.systemtests.harness.ReceivedMessage;
 import dev.vez.systemtests.harness.TestClient;
-import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -35,19 +35,19 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.function.Function;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * After a failover, the new leader knows all state of the old one. The test creates state of every
  * kind, kills the leader with {@code kill -9}, and checks all of it. All queues are in one data
  * group, so that one kill affects them all.
  */
-@Tag("cluster")
 @Timeout(300)
-@Tag("long")
-@Tag("rotation-6")
-final class FailOverStateIT extends ClusterProcesses {
+@Tag("clusters")
+final class FailOverStateIT {
 
   /**
    * How long messages of the queue {@code later} stay leased or delayed. The next leader is elected
@@ -77,72 +77,57 @@ final class FailOverStateIT extends ClusterProcesses {
       end
       """;
 
-  @Test
-  void shouldKnowWhatTheKilledLeaderKnew() throws IOException, InterruptedException {
-    shouldKnowWhatTheKilledLeaderKnew("jraft");
-  }
+  @RegisterExtension final Brokers brokers = new Brokers();
 
-  @Test
-  void shouldKnowWhatTheKilledLeaderKnewWithRatis() throws IOException, InterruptedException {
-    shouldKnowWhatTheKilledLeaderKnew("ratis");
-  }
-
-  private void shouldKnowWhatTheKilledLeaderKnew(String consensus)
-      throws IOException, InterruptedException {
-    int leader = form(consensus);
-    int other = leader % 3 + 1;
+  @ParameterizedTest
+  @ValueSource(strings = {"jraft", "ratis"})
+  void shouldKnowWhatTheKilledLeaderKnew(String consensus) throws InterruptedException {
+    Cluster cluster =
+        brokers.cluster(3).asProcesses().with("cluster.consensus=" + consensus).start();
+    Broker leader = cluster.awaitLeader();
     CompletableFuture<Void> mayFinish = new CompletableFuture<>();
-    try (TestClient doomed = client(leader);
-        TestClient survivor = client(other)) {
-      createQueues(survivor);
-      List<PerFairnessKeyStats> turns = breakOffTurns(survivor);
-      loseMessagesAndRedriveOne(survivor);
-      send(survivor, "held", "subscribed", Map.of());
-      LinkedBlockingQueue<Job> held = new LinkedBlockingQueue<>();
-      try (Consumer subscribed =
-          survivor.subscribe(
-              "held",
-              ConsumeOptions.DEFAULT.withMaxJobs(1),
-              job -> {
-                held.add(job);
-                mayFinish.get();
-              })) {
-        Job _ = held.take();
-        ReceivedMessage consumed = hold(doomed, "held", "consumed");
-        Instant delayedAt = delay(survivor, "later", "delayed");
-        Instant scheduledAt = schedule(doomed, survivor);
-        ReceivedMessage abandoned = hold(doomed, "later", "abandoned");
-        CompletableFuture<List<ReceivedMessage>> later =
-            CompletableFuture.supplyAsync(() -> take(survivor, "later", 2));
+    TestClient doomed = leader.client();
+    TestClient survivor = cluster.others(leader.node()).getFirst().client();
+    createQueues(survivor);
+    List<PerFairnessKeyStats> turns = breakOffTurns(survivor);
+    loseMessagesAndRedriveOne(survivor);
+    send(survivor, "held", "subscribed", Map.of());
+    LinkedBlockingQueue<Job> held = new LinkedBlockingQueue<>();
+    try (Consumer subscribed =
+        survivor.subscribe(
+            "held",
+            ConsumeOptions.DEFAULT.withMaxJobs(1),
+            job -> {
+              held.add(job);
+              mayFinish.get();
+            })) {
+      Job _ = held.take();
+      ReceivedMessage consumed = hold(doomed, "held", "consumed");
+      Instant delayedAt = delay(survivor, "later", "delayed");
+      Instant scheduledAt = schedule(doomed, survivor);
+      ReceivedMessage abandoned = hold(doomed, "later", "abandoned");
+      CompletableFuture<List<ReceivedMessage>> later =
+          CompletableFuture.supplyAsync(() -> take(survivor, "later", 2));
 
-        node(leader).kill();
-        node(leader).awaitExit();
-        awaitStatus(other, status -> leaderOf(status) != 0 && leaderOf(status) != leader);
+      leader.kill();
+      cluster.awaitLeader();
 
-        goOnWithTurns(survivor, turns);
-        findLostMessages(survivor);
-        receiveOnTime(survivor, scheduledAt);
-        settleWhatIsHeld(survivor, subscribed, mayFinish, consumed);
-        start(leader, consensus);
-        assertThat(join(later))
-            .satisfiesExactlyInAnyOrder(
-                message -> assertBack(message, "delayed", delayedAt),
-                message -> assertBack(message, "abandoned", abandoned.enqueuedAt()));
-      }
+      goOnWithTurns(survivor, turns);
+      findLostMessages(survivor);
+      receiveOnTime(survivor, scheduledAt);
+      settleWhatIsHeld(survivor, subscribed, mayFinish, consumed);
+      leader.launch();
+      assertThat(join(later))
+          .satisfiesExactlyInAnyOrder(
+              message -> assertBack(message, "delayed", delayedAt),
+              message -> assertBack(message, "abandoned", abandoned.enqueuedAt()));
     }
-    node(leader).awaitPort();
-    awaitStatus(leader, status -> hasAllNodes(status) && isEqualEverywhere(status));
-    try (TestClient back = client(leader)) {
-      assertThat(join(back.listQueues()).getQueuesList())
-          .extracting(QueueInfo::getDepth)
-          .containsOnly(0L);
-    }
-  }
-
-  /** Returns the leader. */
-  private int form(String consensus) throws IOException, InterruptedException {
-    startAll(consensus);
-    return leaderOf(awaitStatus(1, ClusterProcesses::hasAllNodes));
+    leader.awaitServing();
+    cluster.awaitWhole();
+    cluster.awaitAgreement();
+    assertThat(join(leader.client().listQueues()).getQueuesList())
+        .extracting(QueueInfo::getDepth)
+        .containsOnly(0L);
   }
 
   private static void createQueues(TestClient client) {
@@ -358,17 +343,5 @@ final class FailOverStateIT extends ClusterProcesses {
       }
       throw failure;
     }
-  }
-
-  // The cluster
-
-  private static int leaderOf(GetStatusResponse status) {
-    return Math.toIntExact(status.getGroup().getLeaderNodeId());
-  }
-
-  private static boolean isEqualEverywhere(GetStatusResponse status) {
-    List<GroupReplica> replicas = status.getGroup().getReplicasList();
-    return replicas.size() == 3
-        && replicas.stream().map(GroupReplica::getDigest).distinct().count() == 1;
   }
 }

@@ -1,62 +1,60 @@
 package dev.vez.systemtests.server;
 
 import static dev.vez.systemtests.server.Answers.join;
+import static dev.vez.systemtests.server.Answers.repeated;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.vez.ports.runtime.Conditions;
+import dev.vez.systemtests.harness.Broker;
+import dev.vez.systemtests.harness.Brokers;
+import dev.vez.systemtests.harness.Cluster;
 import dev.vez.systemtests.harness.NewQueue;
-import dev.vez.systemtests.harness.TestClient;
-import java.io.IOException;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A standalone broker becomes a cluster under load, without moving its messages. */
-@Tag("cluster")
 @Timeout(300)
-@Tag("long")
-@Tag("rotation-4")
-final class GrowthIT extends ClusterProcesses {
+final class GrowthIT {
 
-  private static final int MESSAGES = 10_000;
+  @RegisterExtension final Brokers brokers = new Brokers();
 
-  @Test
-  void shouldKeepAllMessagesWhenAStandaloneBrokerBecomesACluster()
-      throws IOException, InterruptedException {
-    shouldKeepAllMessagesWhenAStandaloneBrokerBecomesACluster("jraft");
+  @ParameterizedTest
+  @ValueSource(strings = {"jraft", "ratis"})
+  @Tag("ci")
+  void shouldKeepAllMessagesWhenAStandaloneBrokerBecomesACluster(String consensus) {
+    grow(brokers.cluster(3), consensus, 1_000);
   }
 
-  @Test
-  void shouldKeepAllMessagesWhenAStandaloneBrokerBecomesAClusterWithRatis()
-      throws IOException, InterruptedException {
-    shouldKeepAllMessagesWhenAStandaloneBrokerBecomesACluster("ratis");
+  @ParameterizedTest
+  @ValueSource(strings = {"jraft", "ratis"})
+  @Tag("clusters")
+  void shouldKeepALargeBacklogIfTheFormerStandaloneBrokerIsKilled(String consensus) {
+    grow(brokers.cluster(3).asProcesses("-Xmx512m"), consensus, 10_000);
   }
 
-  private void shouldKeepAllMessagesWhenAStandaloneBrokerBecomesACluster(String consensus)
-      throws IOException, InterruptedException {
-    startAlone(1);
-    try (TestClient client = client(1)) {
-      join(client.createQueue(NewQueue.named("jobs")));
-    }
-    JobLoad load = new JobLoad(client(1, 2, 3), MESSAGES);
+  private static void grow(Cluster cluster, String consensus, int messages) {
+    Broker first = cluster.node(1).start("cluster.enabled=false");
+    join(first.client().createQueue(NewQueue.named("jobs")));
+
+    JobLoad load = new JobLoad(cluster.connect(), messages);
     try (load) {
-      Conditions.await(() -> load.accepted.size() >= MESSAGES);
-      node(1).terminate();
-      node(1).awaitExit();
-      startAll(consensus);
-      awaitStatus(1, ClusterProcesses::hasAllNodes);
+      Conditions.await(() -> load.accepted.size() >= messages);
+      first.stop();
+      cluster.with("cluster.enabled=true", "cluster.consensus=" + consensus).start();
       awaitWork(load);
-      node(1).kill();
-      node(1).awaitExit();
+
+      first.close();
       awaitWork(load);
     }
-    try (TestClient client = client(2)) {
-      // The outcome of the last calls is unknown.
-      assertThat(join(client.queueStats("jobs")).getDepth())
-          .isBetween(
-              (long) load.accepted.size() - load.ackSent.size(),
-              (long) load.sent.size() - load.acked.size());
-    }
+
+    // The outcome of the last calls is unknown.
+    assertThat(repeated(() -> cluster.node(2).client().queueStats("jobs")).getDepth())
+        .isBetween(
+            (long) load.accepted.size() - load.ackSent.size(),
+            (long) load.sent.size() - load.acked.size());
   }
 
   private static void awaitWork(JobLoad load) {

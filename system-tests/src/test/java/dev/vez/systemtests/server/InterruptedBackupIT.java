@@ -1,19 +1,19 @@
 package dev.vez.systemtests.server;
 
-import static dev.vez.systemtests.server.BackupSteps.address;
 import static dev.vez.systemtests.server.BackupSteps.assertDoesNotStart;
 import static dev.vez.systemtests.server.BackupSteps.assertHasJobs;
 import static dev.vez.systemtests.server.BackupSteps.backUp;
-import static dev.vez.systemtests.server.BackupSteps.brokerWithJobs;
 import static dev.vez.systemtests.server.BackupSteps.errorOf;
 import static dev.vez.systemtests.server.BackupSteps.filesIn;
 import static dev.vez.systemtests.server.BackupSteps.outputOf;
 import static dev.vez.systemtests.server.BackupSteps.restore;
+import static dev.vez.systemtests.server.BackupSteps.startWithJobs;
 import static dev.vez.systemtests.server.BackupSteps.vez;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.vez.app.server.VezServer;
 import dev.vez.cli.Invocation;
+import dev.vez.systemtests.harness.Broker;
+import dev.vez.systemtests.harness.Brokers;
 import dev.vez.systemtests.harness.Programs;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -27,14 +27,14 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Kills {@code create}, {@code restore} and {@code salvage} at each step, and checks that they have
  * synced everything when they report success. strace sends the signals, and records the calls.
  */
-@Tag("long")
-@Tag("rotation-0")
+@Tag("crashes")
 final class InterruptedBackupIT {
 
   private static final int JOBS = 10;
@@ -49,6 +49,8 @@ final class InterruptedBackupIT {
   /** Files without data, which need not survive a power failure. */
   private static final Pattern DISPENSABLE =
       Pattern.compile(".*/(lock|start-reserve|native/.*|LOCK|LOG.*|\\d+\\.log)");
+
+  @RegisterExtension final Brokers brokers = new Brokers();
 
   @TempDir private Path folder;
 
@@ -65,30 +67,26 @@ final class InterruptedBackupIT {
 
   @Test
   void shouldLeaveNoBackupIfCreateIsKilled() throws Exception {
-    try (VezServer server = brokerWithJobs(folder.resolve("old"), JOBS)) {
-      killAtEachStep(
-          (vez, backups) -> {
-            Invocation run =
-                Commands.run(folder, vez, "backup", "create", backups, "--addr", address(server));
-            if (run.code() != 0) {
-              assertThat(errorOf(vez("backup", "verify", backups))).contains("there is no backup");
-              backUp(server, backups);
-            }
-            assertThat(outputOf(vez("backup", "verify", backups)))
-                .isEqualTo("1 backup is intact\n");
-            assertThat(outputOf(restore(backups, Path.of(backups + "-restored"))))
-                .contains("messages: " + JOBS);
-            return run;
-          });
-    }
+    Broker broker = startWithJobs(brokers.create(), JOBS);
+    killAtEachStep(
+        (vez, backups) -> {
+          Invocation run =
+              Commands.run(folder, vez, "backup", "create", backups, "--addr", broker.url());
+          if (run.code() != 0) {
+            assertThat(errorOf(vez("backup", "verify", backups))).contains("there is no backup");
+            backUp(broker, backups);
+          }
+          assertThat(outputOf(vez("backup", "verify", backups))).isEqualTo("1 backup is intact\n");
+          assertThat(outputOf(restore(backups, Path.of(backups + "-restored"))))
+              .contains("messages: " + JOBS);
+          return run;
+        });
   }
 
   @Test
   void shouldLeaveNoEmptyBrokerIfRestoreIsKilled() throws Exception {
     Path backups = folder.resolve("backups");
-    try (VezServer server = brokerWithJobs(folder.resolve("old"), JOBS)) {
-      backUp(server, backups);
-    }
+    backUp(startWithJobs(brokers.create(), JOBS), backups);
     killAtEachStep(
         (vez, data) -> fill(vez, data, "backup", "restore", backups, "--data-dir", data));
   }
@@ -96,7 +94,7 @@ final class InterruptedBackupIT {
   @Test
   void shouldLeaveNoEmptyBrokerIfSalvageIsKilled() throws Exception {
     Path old = folder.resolve("old");
-    brokerWithJobs(old, JOBS).close();
+    startWithJobs(brokers.at(old), JOBS).stop();
     // Extracts RocksDB's library into the old folder, so that all later runs have the same steps.
     outputOf(
         Commands.run(folder, traced(folder.resolve("trace")), "store", "check", "--data-dir", old));

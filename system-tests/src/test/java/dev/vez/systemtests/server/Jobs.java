@@ -3,13 +3,10 @@ package dev.vez.systemtests.server;
 import static dev.vez.systemtests.server.Answers.join;
 
 import com.google.protobuf.ByteString;
-import dev.vez.client.ConsumeOptions;
-import dev.vez.client.Consumer;
-import dev.vez.ports.runtime.Conditions;
+import dev.vez.client.Job;
 import dev.vez.systemtests.harness.TestClient;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.IntStream;
 
 /** Messages with consecutive numbers in the queue {@code jobs}. */
@@ -28,14 +25,6 @@ final class Jobs {
 
   /** Acks messages one after the other. Returns their numbers. */
   static List<String> consume(TestClient client, int count) {
-    List<String> done = new CopyOnWriteArrayList<>();
-    try (Consumer _ =
-        client.subscribe(
-            "jobs",
-            ConsumeOptions.DEFAULT.withConcurrency(1).withMaxJobs(count),
-            job -> done.add(job.text()))) {
-      Conditions.await(() -> done.size() == count);
-    }
-    return done;
+    return client.take("jobs", count).stream().map(Job::text).toList();
   }
 }

@@ -15,8 +15,10 @@ import dev.vez.client.Settings;
 import dev.vez.ports.runtime.Conditions;
 import dev.vez.protos.vez.v1.ListLanesRequest;
 import dev.vez.protos.vez.v1.VezAdminGrpc;
+import dev.vez.systemtests.harness.Broker;
+import dev.vez.systemtests.harness.Brokers;
+import dev.vez.systemtests.harness.Cluster;
 import dev.vez.systemtests.harness.TestClient;
-import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -28,17 +30,18 @@ import java.util.concurrent.atomic.AtomicIntegerArray;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Ordered lanes in a cluster. The system property {@code vez.lanes} lowers their number. */
-@Tag("cluster")
-@Tag("long")
-@Tag("rotation-3")
 @Timeout(900)
-final class LanesIT extends ClusterProcesses {
+@Tag("clusters")
+final class LanesIT {
   private static final int LANES = Integer.getInteger("vez.lanes", 100_000);
   private static final int EVENTS_PER_LANE = 3;
   private static final int EVENTS = LANES * EVENTS_PER_LANE;
   private static final Duration PATIENCE = Duration.ofMinutes(5);
+
+  @RegisterExtension final Brokers brokers = new Brokers();
 
   /** Number of finished events, by lane. */
   private final AtomicIntegerArray finished = new AtomicIntegerArray(LANES);
@@ -50,11 +53,9 @@ final class LanesIT extends ClusterProcesses {
   private volatile int allowed = EVENTS / 2;
 
   @Test
-  void shouldKeepTheOrderOfEachLaneThroughFailuresAndKilledLeaders()
-      throws IOException, InterruptedException {
-    startAll("jraft");
-    awaitStatus(1, ClusterProcesses::hasAllNodes);
-    try (TestClient client = client(1, 2, 3)) {
+  void shouldKeepTheOrderOfEachLaneThroughFailuresAndKilledLeaders() {
+    Cluster cluster = brokers.cluster(3).asProcesses("-Xmx512m").start();
+    try (TestClient client = cluster.connect()) {
       client
           .vez()
           .declareQueue(
@@ -66,9 +67,9 @@ final class LanesIT extends ClusterProcesses {
           client.subscribe(
               "events", ConsumeOptions.DEFAULT.withConcurrency(16).withPrefetch(500), this::work)) {
         awaitFinished(EVENTS / 3);
-        killAndRestartLeader(EVENTS * 5 / 6);
+        killAndRestartLeader(cluster, EVENTS * 5 / 6);
         awaitFinished(EVENTS * 2 / 3);
-        killAndRestartLeader(Integer.MAX_VALUE);
+        killAndRestartLeader(cluster, Integer.MAX_VALUE);
         awaitFinished(EVENTS);
 
         assertThat(outOfOrder).isEmpty();
@@ -125,13 +126,11 @@ final class LanesIT extends ClusterProcesses {
         () -> total.get() >= events || !outOfOrder.isEmpty());
   }
 
-  private void killAndRestartLeader(int allowedAfterwards)
-      throws IOException, InterruptedException {
-    int leader = (int) awaitStatus(1, ClusterProcesses::hasAllNodes).getGroup().getLeaderNodeId();
-    node(leader).kill();
-    node(leader).awaitExit();
+  private void killAndRestartLeader(Cluster cluster, int allowedAfterwards) {
+    cluster.awaitWhole();
+    Broker leader = cluster.awaitLeader();
+    leader.kill();
     allowed = allowedAfterwards;
-    start(leader, "jraft");
-    node(leader).awaitPort();
+    leader.start();
   }
 }

@@ -5,19 +5,16 @@ import static dev.vez.systemtests.server.Answers.take;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
 import com.google.protobuf.ByteString;
-import dev.vez.app.server.TestConfig;
-import dev.vez.app.server.VezServer;
-import dev.vez.client.BrokerAddress;
 import dev.vez.client.Consumer;
+import dev.vez.systemtests.harness.Broker;
+import dev.vez.systemtests.harness.Brokers;
 import dev.vez.systemtests.harness.NewQueue;
 import dev.vez.systemtests.harness.ReceivedMessage;
 import dev.vez.systemtests.harness.TestClient;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -26,7 +23,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.slf4j.LoggerFactory;
 
 /**
@@ -37,31 +34,24 @@ final class LogLinesIT {
 
   private static final Logger ENGINE = (Logger) LoggerFactory.getLogger("dev.vez.engine");
 
-  @TempDir private Path folder;
+  @RegisterExtension final Brokers brokers = new Brokers();
 
   private final ListAppender<ILoggingEvent> log = new ListAppender<>();
 
-  @SuppressWarnings("NullAway.Init") // before each test
-  private VezServer server;
-
-  @SuppressWarnings("NullAway.Init")
+  private Broker broker;
   private TestClient client;
 
   @BeforeEach
   void start() {
     log.start();
     ENGINE.addAppender(log);
-    ENGINE.setLevel(Level.WARN);
-    server = VezServer.start(TestConfig.with(folder, "queue.max_running=2"));
-    client = TestClient.of(new BrokerAddress("127.0.0.1", server.port()));
+    broker = brokers.start("queue.max_running=2");
+    client = broker.client();
   }
 
   @AfterEach
   void stop() {
-    client.close();
-    server.close();
     ENGINE.detachAppender(log);
-    ENGINE.setLevel(null);
   }
 
   @Test
@@ -155,9 +145,9 @@ final class LogLinesIT {
         "orders", 1, message -> CompletableFuture.completedStage(received.add(message)));
   }
 
-  /** Warnings of the engine. Call this after the server was closed, when no more can follow. */
+  /** Stops the broker, so that no more lines can follow, and returns the engine's warnings. */
   private List<String> linesOnceStopped() {
-    server.close();
+    broker.stop();
     return log.list.stream().map(ILoggingEvent::getFormattedMessage).toList();
   }
 }

@@ -4,8 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnknownFieldSet;
-import dev.vez.app.server.TestConfig;
-import dev.vez.app.server.VezServer;
 import dev.vez.protos.fila.v1.ConsumeRequest;
 import dev.vez.protos.fila.v1.ConsumeResponse;
 import dev.vez.protos.fila.v1.CreateQueueRequest;
@@ -17,17 +15,17 @@ import dev.vez.protos.vez.v1.NewMessage;
 import dev.vez.protos.vez.v1.PublishRequest;
 import dev.vez.protos.vez.v1.PublishResponse;
 import dev.vez.protos.vez.v1.VezServiceGrpc;
+import dev.vez.systemtests.harness.Brokers;
 import io.grpc.ManagedChannel;
 import io.grpc.ManagedChannelBuilder;
 import io.grpc.stub.StreamObserver;
-import java.nio.file.Path;
 import java.util.Iterator;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
 /**
  * The broker passes on fields of a message that only producers and consumers know, such as a
@@ -42,27 +40,25 @@ final class MessageFieldIT {
   /** The numbers before are for the broker. */
   private static final UnknownFieldSet OF_BROKER = text(4, "not the metadata");
 
-  @TempDir private Path folder;
+  @RegisterExtension final Brokers brokers = new Brokers();
 
-  @SuppressWarnings("NullAway.Init") // before each test
-  private VezServer server;
-
-  @SuppressWarnings("NullAway.Init")
+  private final String queue = Brokers.newQueue();
   private ManagedChannel channel;
 
   @BeforeEach
   void start() {
-    server = VezServer.start(TestConfig.in(folder));
-    channel = ManagedChannelBuilder.forAddress("127.0.0.1", server.port()).usePlaintext().build();
+    channel =
+        ManagedChannelBuilder.forAddress("127.0.0.1", brokers.shared().port())
+            .usePlaintext()
+            .build();
     var _ =
         FilaAdminGrpc.newBlockingStub(channel)
-            .createQueue(CreateQueueRequest.newBuilder().setName("orders").build());
+            .createQueue(CreateQueueRequest.newBuilder().setName(queue).build());
   }
 
   @AfterEach
   void stop() {
     channel.shutdownNow();
-    server.close();
   }
 
   @Test
@@ -71,7 +67,7 @@ final class MessageFieldIT {
         FilaServiceGrpc.newBlockingStub(channel)
             .enqueue(
                 EnqueueRequest.newBuilder()
-                    .setQueue("orders")
+                    .setQueue(queue)
                     .putHeaders("tenant", "acme")
                     .setPayload(ByteString.copyFromUtf8("{}"))
                     .setUnknownFields(CONTENT_TYPE.toBuilder().mergeFrom(OF_BROKER).build())
@@ -103,7 +99,7 @@ final class MessageFieldIT {
             })
         .onNext(
             PublishRequest.newBuilder()
-                .setQueue("orders")
+                .setQueue(queue)
                 .addMessages(NewMessage.getDefaultInstance())
                 .addMessages(message)
                 .build());
@@ -123,7 +119,7 @@ final class MessageFieldIT {
 
   private Iterator<ConsumeResponse> deliveries() {
     return FilaServiceGrpc.newBlockingStub(channel)
-        .consume(ConsumeRequest.newBuilder().setQueue("orders").build());
+        .consume(ConsumeRequest.newBuilder().setQueue(queue).build());
   }
 
   private static UnknownFieldSet text(int field, String value) {

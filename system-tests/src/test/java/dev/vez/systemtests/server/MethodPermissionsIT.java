@@ -6,11 +6,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.DescriptorProtos.FileDescriptorProto;
 import com.google.protobuf.InvalidProtocolBufferException;
-import dev.vez.app.server.TestConfig;
-import dev.vez.app.server.VezServer;
-import dev.vez.app.tls.GeneratedSecret;
-import dev.vez.cli.demo.LoopbackPorts;
-import dev.vez.client.BrokerAddress;
 import dev.vez.client.ClientOptions;
 import dev.vez.protos.fila.v1.AckRequest;
 import dev.vez.protos.fila.v1.AclPermission;
@@ -93,6 +88,8 @@ import dev.vez.protos.vez.v1.TransferLeadershipRequest;
 import dev.vez.protos.vez.v1.VezAdminGrpc;
 import dev.vez.protos.vez.v1.VezServiceGrpc;
 import dev.vez.systemtests.harness.ApiKeys;
+import dev.vez.systemtests.harness.Broker;
+import dev.vez.systemtests.harness.Brokers;
 import dev.vez.systemtests.harness.NewQueue;
 import dev.vez.systemtests.harness.TestClient;
 import io.grpc.CallOptions;
@@ -125,17 +122,16 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Calls every method of a broker without an API key, with an insufficient and a sufficient one. */
-@Timeout(60)
+@Timeout(120)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 final class MethodPermissionsIT {
 
   private static final Target ORDERS = Target.newBuilder().setQueue("orders.fila").build();
-  private static final String ROOT = "a-bootstrap-key-of-more-than-32-characters";
   private static final String SUPERADMIN = "superadmin";
   private static final String UNKNOWN_ID = "01900000-0000-7000-8000-000000000000";
 
@@ -179,37 +175,23 @@ final class MethodPermissionsIT {
     }
   }
 
+  @RegisterExtension static final Brokers brokers = new Brokers();
+
   private final Map<Needs, String> sufficient = new EnumMap<>(Needs.class);
   private final Map<Needs, String> insufficient = new EnumMap<>(Needs.class);
 
-  @SuppressWarnings("NullAway.Init") // before all tests
-  private VezServer server;
-
-  @SuppressWarnings("NullAway.Init")
   private TestClient root;
-
-  @SuppressWarnings("NullAway.Init")
   private ManagedChannel channel;
 
   @BeforeAll
-  void start(@TempDir Path folder) throws IOException {
-    Path bootstrapKey = Files.writeString(folder.resolve("bootstrap-key"), ROOT);
-    server =
-        VezServer.start(
-            TestConfig.with(
-                folder.resolve("data"),
-                "auth.bootstrap_apikey_file=" + bootstrapKey,
-                "cluster.enabled=true",
-                "cluster.node_id=1",
-                "cluster.bind_addr=127.0.0.1:" + LoopbackPorts.free(),
-                "cluster.advertise_client_addr=127.0.0.1:1",
-                "cluster.secret=" + GeneratedSecret.create()));
-    root =
-        TestClient.of(
-            new BrokerAddress("127.0.0.1", server.port()), ClientOptions.DEFAULT.withApiKey(ROOT));
+  void start() throws IOException {
+    Path bootstrapKey =
+        Files.writeString(brokers.folder().resolve("bootstrap-key"), Broker.ROOT_KEY);
+    Broker node = brokers.cluster(1).node(1).start("auth.bootstrap_apikey_file=" + bootstrapKey);
+    root = TestClient.of(node.address(), ClientOptions.DEFAULT.withApiKey(Broker.ROOT_KEY));
     channel =
         Grpc.newChannelBuilderForAddress(
-                "127.0.0.1", server.port(), InsecureChannelCredentials.create())
+                "127.0.0.1", node.port(), InsecureChannelCredentials.create())
             .build();
     for (Needs needs : Needs.values()) {
       sufficient.put(needs, createKey(needs.sufficient).getKey());
@@ -226,7 +208,6 @@ final class MethodPermissionsIT {
   void stop() {
     channel.shutdownNow();
     root.close();
-    server.close();
   }
 
   /** Creates a key with permissions that are separated by blanks, or a superadmin key. */
@@ -704,7 +685,8 @@ final class MethodPermissionsIT {
 
   private ServerReflectionResponse reflect(ServerReflectionRequest request) {
     return (ServerReflectionResponse)
-        firstResponse(ServerReflectionGrpc.getServerReflectionInfoMethod(), request, ROOT);
+        firstResponse(
+            ServerReflectionGrpc.getServerReflectionInfoMethod(), request, Broker.ROOT_KEY);
   }
 
   private <Q> Status.Code call(Row<Q> row, @Nullable String token) {

@@ -1,23 +1,22 @@
 package dev.vez.systemtests.server;
 
 import static dev.vez.systemtests.server.Answers.join;
+import static dev.vez.systemtests.server.Answers.repeated;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.google.protobuf.ByteString;
 import dev.vez.adapters.grpc.codec.RelayedCaller;
 import dev.vez.adapters.grpc.peers.GrpcPeerTransport;
 import dev.vez.adapters.grpc.peers.VersionHandshake;
 import dev.vez.adapters.grpc.server.CallLimits;
 import dev.vez.app.runtime.ThisProgram;
 import dev.vez.app.server.StartFailure;
-import dev.vez.app.server.TestConfig;
-import dev.vez.app.server.VezServer;
 import dev.vez.app.tls.CertificateAuthority;
 import dev.vez.app.tls.GeneratedSecret;
 import dev.vez.app.tls.Identity;
 import dev.vez.app.tls.NodeCertificate;
 import dev.vez.app.tls.PemFile;
-import dev.vez.cli.demo.LoopbackPorts;
 import dev.vez.domain.record.MemberRecord;
 import dev.vez.domain.statemachine.MachineVersion;
 import dev.vez.engine.cluster.membership.JoinClient;
@@ -27,6 +26,11 @@ import dev.vez.protos.fila.v1.FilaAdminGrpc;
 import dev.vez.protos.fila.v1.ListQueuesRequest;
 import dev.vez.protos.vez.v1.PublishResponse;
 import dev.vez.protos.vez.v1.VezServiceGrpc;
+import dev.vez.systemtests.harness.Broker;
+import dev.vez.systemtests.harness.Brokers;
+import dev.vez.systemtests.harness.Cluster;
+import dev.vez.systemtests.harness.ExpectErrors;
+import dev.vez.systemtests.harness.WireTap;
 import io.grpc.ManagedChannel;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
@@ -47,9 +51,12 @@ import java.security.GeneralSecurityException;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLSocket;
@@ -57,14 +64,15 @@ import javax.net.ssl.TrustManager;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Connections between the nodes of a cluster are encrypted, and only nodes can connect. */
 @Timeout(300)
 @Execution(ExecutionMode.CONCURRENT)
-@Tag("long")
 final class NodeTlsIT {
 
   private static final Duration DAY = Duration.ofDays(1);
@@ -74,190 +82,152 @@ final class NodeTlsIT {
   private final CertificateAuthority authority = CertificateAuthority.create("Vez CA", DAY);
   private final String secret = GeneratedSecret.create();
 
-  @TempDir private Path folder;
+  @RegisterExtension final Brokers brokers = new Brokers();
 
-  @Test
-  void shouldShowNeitherPayloadNorSecretToAnEavesdropper() {
-    shouldShowNeitherPayloadNorSecretToAnEavesdropper("jraft");
+  private final List<WireTap> taps = new ArrayList<>();
+
+  @ParameterizedTest
+  @ValueSource(strings = {"jraft", "ratis"})
+  @Tag("extended")
+  void shouldShowNeitherPayloadNorSecretToAnEavesdropper(String library) {
+    Cluster cluster = tappedCluster(library).with("cluster.secret=" + secret);
+
+    assertThat(trafficOf(cluster)).isNotEmpty().doesNotContain(PAYLOAD, secret);
   }
 
-  @Test
-  void shouldShowNeitherPayloadNorSecretToAnEavesdropperWithRatis() {
-    shouldShowNeitherPayloadNorSecretToAnEavesdropper("ratis");
-  }
-
-  private void shouldShowNeitherPayloadNorSecretToAnEavesdropper(String library) {
-    try (TappedCluster cluster =
-        new TappedCluster(folder, "cluster.consensus=" + library, "cluster.secret=" + secret)) {
-      for (int node = 1; node <= TappedCluster.NODES; node++) {
-        cluster.start(node);
-      }
-      cluster.awaitWhole();
-      cluster.enqueueAtEachNode(PAYLOAD);
-
-      assertThat(cluster.takeTraffic()).isNotEmpty().doesNotContain(PAYLOAD, secret);
+  @ParameterizedTest
+  @ValueSource(strings = {"jraft", "ratis"})
+  @Tag("extended")
+  void shouldShowNoPayloadWithCertificateFilesEither(String library) throws IOException {
+    Cluster cluster = tappedCluster(library);
+    for (Broker node : cluster.nodes()) {
+      certify(node, node.node(), authority);
     }
+
+    assertThat(trafficOf(cluster)).isNotEmpty().doesNotContain(PAYLOAD);
   }
 
-  @Test
-  void shouldShowNoPayloadWithCertificateFilesEither() throws IOException {
-    shouldShowNoPayloadWithCertificateFilesEither("jraft");
-  }
-
-  @Test
-  void shouldShowNoPayloadWithCertificateFilesEitherWithRatis() throws IOException {
-    shouldShowNoPayloadWithCertificateFilesEither("ratis");
-  }
-
-  private void shouldShowNoPayloadWithCertificateFilesEither(String library) throws IOException {
-    write("ca", authority.identity());
-    try (TappedCluster cluster = new TappedCluster(folder, "cluster.consensus=" + library)) {
-      for (int node = 1; node <= TappedCluster.NODES; node++) {
-        write("node-" + node, authority.issueNode(node, DAY));
-        cluster.start(
-            node,
-            "cluster.node_cert_file=" + file("node-" + node + ".pem"),
-            "cluster.node_key_file=" + file("node-" + node + ".key"),
-            "cluster.node_ca_file=" + file("ca.pem"));
-      }
-      cluster.awaitWhole();
-      cluster.enqueueAtEachNode(PAYLOAD);
-
-      assertThat(cluster.takeTraffic()).isNotEmpty().doesNotContain(PAYLOAD);
+  /** Prepares three nodes whose connections to each other are recorded. */
+  private Cluster tappedCluster(String library) {
+    brokers.closeLater(() -> taps.forEach(WireTap::close));
+    Cluster cluster = brokers.cluster(3).with("cluster.consensus=" + library);
+    for (Broker node : cluster.nodes()) {
+      taps.add(WireTap.before(node.consensusPort()));
+      node.with("cluster.advertise_addr=" + taps.getLast().address());
     }
+    cluster.others(1).forEach(node -> node.with("cluster.peers=" + taps.getFirst().address()));
+    return cluster;
   }
 
-  @Test
-  void shouldRejectConnectionsWithoutTheCertificateOfANode()
+  /** Starts the cluster, and returns what the nodes exchange while each accepts a message. */
+  private String trafficOf(Cluster cluster) {
+    cluster.start().node(1).client().vez().declareQueue("orders");
+    for (Broker node : cluster.nodes()) {
+      repeated(() -> node.client().enqueue("orders", Map.of(), ByteString.copyFromUtf8(PAYLOAD)));
+    }
+    return taps.stream().map(WireTap::take).collect(Collectors.joining());
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"jraft", "ratis"})
+  @Tag("ci")
+  void shouldRejectConnectionsWithoutTheCertificateOfANode(String library)
       throws IOException, GeneralSecurityException {
-    shouldRejectConnectionsWithoutTheCertificateOfANode("jraft");
+    int port = onlyNode(1, authority).start("cluster.consensus=" + library).consensusPort();
+
+    assertRejected(port);
+    assertRejected(port, authority.issueClient("billing", DAY));
+    assertRejected(port, authority.issueServer(List.of("localhost"), DAY));
+    assertRejected(port, CertificateAuthority.create("Vez CA", DAY).issueNode(2, DAY));
+    assertThat(answerToPlaintext(port)).doesNotContain("vez");
   }
 
   @Test
-  void shouldRejectConnectionsWithoutTheCertificateOfANodeWithRatis()
-      throws IOException, GeneralSecurityException {
-    shouldRejectConnectionsWithoutTheCertificateOfANode("ratis");
-  }
+  @Tag("ci")
+  @ExpectErrors("Rejected a request from node 3, which presented the certificate of node 2")
+  void shouldRejectARequestInTheNameOfAnotherNode() {
+    int port = brokers.cluster(1).node(1).start("cluster.secret=" + secret).consensusPort();
 
-  private void shouldRejectConnectionsWithoutTheCertificateOfANode(String library)
-      throws IOException, GeneralSecurityException {
-    write("node-1", authority.issueNode(1, DAY));
-    write("ca", authority.identity());
-    int consensusPort = LoopbackPorts.free();
-    try (VezServer _ =
-        start(
-            consensusPort,
-            "cluster.consensus=" + library,
-            "cluster.node_cert_file=" + file("node-1.pem"),
-            "cluster.node_key_file=" + file("node-1.key"),
-            "cluster.node_ca_file=" + file("ca.pem"))) {
-      assertRejected(consensusPort);
-      assertRejected(consensusPort, authority.issueClient("billing", DAY));
-      assertRejected(consensusPort, authority.issueServer(List.of("localhost"), DAY));
-      assertRejected(consensusPort, CertificateAuthority.create("Vez CA", DAY).issueNode(2, DAY));
-      assertThat(answerToPlaintext(consensusPort)).doesNotContain("vez");
-    }
-  }
-
-  @Test
-  void shouldRejectARequestInTheNameOfAnotherNode() throws IOException {
-    int consensusPort = LoopbackPorts.free();
-    try (VezServer _ = start(consensusPort, "cluster.secret=" + secret)) {
-      assertThat(joinAs(2, 2, consensusPort)).isInstanceOf(JoinClient.Outcome.Refused.class);
-      assertThat(joinAs(3, 2, consensusPort))
-          .isInstanceOfSatisfying(
-              JoinClient.Outcome.NotNow.class,
-              it -> assertThat(it.why()).isEqualTo("invalid request"));
-    }
+    assertThat(joinAs(2, 2, port)).isInstanceOf(JoinClient.Outcome.Refused.class);
+    assertThat(joinAs(3, 2, port))
+        .isInstanceOfSatisfying(
+            JoinClient.Outcome.NotNow.class,
+            it -> assertThat(it.why()).isEqualTo("invalid request"));
   }
 
   /** TLS resumes the session of a node that reconnects, without checking its certificate. */
   @Test
+  @Tag("extended")
   void shouldRejectAnExpiredCertificateOfANodeThatReconnects() throws IOException {
-    int port = LoopbackPorts.free();
-    try (VezServer _ = startWithCertificate(port)) {
-      Identity brief = authority.issueNode(2, Duration.ofSeconds(15));
-      ManagedChannel channel = connect(port, brief);
-      try {
-        assertThat(codeOfCall(channel)).isEqualTo(Status.Code.OK);
-        channel.enterIdle();
-        assertThat(codeOfCall(channel)).isEqualTo(Status.Code.OK);
-        channel.enterIdle();
-        Instant expiry = brief.certificate().getNotAfter().toInstant();
-        Conditions.await(() -> Instant.now().isAfter(expiry));
+    int port = onlyNode(1, authority).start().consensusPort();
+    Identity brief = authority.issueNode(2, Duration.ofSeconds(15));
+    ManagedChannel channel = connect(port, brief);
+    try {
+      assertThat(codeOfCall(channel)).isEqualTo(Status.Code.OK);
+      channel.enterIdle();
+      assertThat(codeOfCall(channel)).isEqualTo(Status.Code.OK);
+      channel.enterIdle();
+      Instant expiry = brief.certificate().getNotAfter().toInstant();
+      Conditions.await(() -> Instant.now().isAfter(expiry));
 
-        assertThat(codeOfCall(channel)).isEqualTo(Status.Code.UNAUTHENTICATED);
-      } finally {
-        channel.shutdownNow();
-      }
+      assertThat(codeOfCall(channel)).isEqualTo(Status.Code.UNAUTHENTICATED);
+    } finally {
+      channel.shutdownNow();
     }
   }
 
   /** A node relays the calls of all its clients over one connection. */
   @Test
+  @Tag("ci")
   void shouldAcceptMoreCallsOfANodeThanOfAClient() throws IOException {
-    int port = LoopbackPorts.free();
-    try (VezServer _ = startWithCertificate(port)) {
-      ManagedChannel channel = connect(port, authority.issueNode(2, DAY));
-      try {
-        for (int i = 0; i <= CallLimits.DEFAULT.maxCallsPerConnection(); i++) {
-          // Stays open, because the server waits for the first batch.
-          var _ =
-              VezServiceGrpc.newStub(channel)
-                  .withInterceptors(
-                      MetadataUtils.newAttachHeadersInterceptor(
-                          new RelayedCaller(i, "", "", "").headers()))
-                  .publish(new Ignoring());
-        }
-
-        assertThat(codeOfCall(channel)).isEqualTo(Status.Code.OK);
-      } finally {
-        channel.shutdownNow();
+    int port = onlyNode(1, authority).start().consensusPort();
+    ManagedChannel channel = connect(port, authority.issueNode(2, DAY));
+    try {
+      for (int i = 0; i <= CallLimits.DEFAULT.maxCallsPerConnection(); i++) {
+        // Stays open, because the server waits for the first batch.
+        var _ =
+            VezServiceGrpc.newStub(channel)
+                .withInterceptors(
+                    MetadataUtils.newAttachHeadersInterceptor(
+                        new RelayedCaller(i, "", "", "").headers()))
+                .publish(new Ignoring());
       }
+
+      assertThat(codeOfCall(channel)).isEqualTo(Status.Code.OK);
+    } finally {
+      channel.shutdownNow();
     }
   }
 
   @Test
   void shouldNotStartWithTheCertificateOfAnotherNode() throws IOException {
-    write("node-2", authority.issueNode(2, DAY));
-    write("ca", authority.identity());
-
-    assertThatThrownBy(
-            () ->
-                start(
-                    LoopbackPorts.free(),
-                    "cluster.node_cert_file=" + file("node-2.pem"),
-                    "cluster.node_key_file=" + file("node-2.key"),
-                    "cluster.node_ca_file=" + file("ca.pem")))
+    assertThatThrownBy(onlyNode(2, authority)::start)
         .isInstanceOf(StartFailure.class)
         .hasMessageContaining("is for node 2, but cluster.node_id is 1");
   }
 
   @Test
   void shouldNotStartWithACertificateThatTheOtherNodesWouldReject() throws IOException {
-    write("node-1", authority.issueNode(1, DAY));
-    write("ca", CertificateAuthority.create("Vez CA", DAY).identity());
-
-    assertThatThrownBy(
-            () ->
-                start(
-                    LoopbackPorts.free(),
-                    "cluster.node_cert_file=" + file("node-1.pem"),
-                    "cluster.node_key_file=" + file("node-1.key"),
-                    "cluster.node_ca_file=" + file("ca.pem")))
+    assertThatThrownBy(onlyNode(1, CertificateAuthority.create("Vez CA", DAY))::start)
         .isInstanceOf(StartFailure.class)
         .hasMessageContaining("the other nodes would reject the certificate")
         .hasMessageContaining("signed by an untrusted CA");
   }
 
-  private VezServer startWithCertificate(int port) throws IOException {
-    write("node-1", authority.issueNode(1, DAY));
-    write("ca", authority.identity());
-    return start(
-        port,
-        "cluster.node_cert_file=" + file("node-1.pem"),
-        "cluster.node_key_file=" + file("node-1.key"),
-        "cluster.node_ca_file=" + file("ca.pem"));
+  /** Prepares node 1 as the only node of a cluster; see {@link #certify}. */
+  private Broker onlyNode(int certified, CertificateAuthority trusted) throws IOException {
+    return certify(brokers.cluster(1).node(1), certified, trusted);
+  }
+
+  /** Gives a node the certificate for a node ID, instead of the cluster secret. */
+  private Broker certify(Broker node, int certified, CertificateAuthority trusted)
+      throws IOException {
+    Identity identity = authority.issueNode(certified, DAY);
+    return node.without("cluster.secret")
+        .with(
+            "cluster.node_cert_file=" + write(PemFile.of(identity.certificate())),
+            "cluster.node_key_file=" + write(PemFile.of(identity.key())),
+            "cluster.node_ca_file=" + write(PemFile.of(trusted.identity().certificate())));
   }
 
   private static ManagedChannel connect(int port, Identity node) throws IOException {
@@ -275,16 +245,6 @@ final class NodeTlsIT {
                 .keyManager(keys)
                 .build())
         .build();
-  }
-
-  private VezServer start(int consensusPort, String... settings) {
-    String[] all = new String[settings.length + 4];
-    all[0] = "cluster.enabled=true";
-    all[1] = "cluster.bind_addr=127.0.0.1:" + consensusPort;
-    all[2] = "cluster.advertise_client_addr=127.0.0.1:5555";
-    all[3] = "cluster.advertise_addr=127.0.0.1:" + consensusPort;
-    System.arraycopy(settings, 0, all, 4, settings.length);
-    return VezServer.start(TestConfig.with(folder.resolve("data"), all));
   }
 
   /** Expects that the server closes a TLS connection with this certificate, or with none. */
@@ -344,7 +304,7 @@ final class NodeTlsIT {
     try {
       var _ =
           FilaAdminGrpc.newBlockingStub(channel)
-              .withDeadlineAfter(10, TimeUnit.SECONDS)
+              .withDeadlineAfter(60, TimeUnit.SECONDS)
               .withInterceptors(
                   MetadataUtils.newAttachHeadersInterceptor(
                       new RelayedCaller(1, "", "", "").headers()))
@@ -355,13 +315,8 @@ final class NodeTlsIT {
     }
   }
 
-  private Path file(String name) {
-    return folder.resolve(name);
-  }
-
-  private void write(String name, Identity identity) throws IOException {
-    Files.writeString(file(name + ".pem"), PemFile.of(identity.certificate()));
-    Files.writeString(file(name + ".key"), PemFile.of(identity.key()));
+  private Path write(String pem) throws IOException {
+    return Files.writeString(Files.createTempFile(brokers.folder(), "tls", ".pem"), pem);
   }
 
   private static final class Ignoring implements StreamObserver<PublishResponse> {

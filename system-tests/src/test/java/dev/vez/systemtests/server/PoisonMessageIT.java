@@ -9,8 +9,10 @@ import dev.vez.protos.fila.v1.AckRequest;
 import dev.vez.protos.fila.v1.ConsumeRequest;
 import dev.vez.protos.fila.v1.ConsumeResponse;
 import dev.vez.protos.fila.v1.FilaServiceGrpc;
+import dev.vez.systemtests.harness.Broker;
+import dev.vez.systemtests.harness.Brokers;
 import dev.vez.systemtests.harness.NewQueue;
-import dev.vez.systemtests.harness.SharedBroker;
+import dev.vez.systemtests.harness.TestClient;
 import io.grpc.ManagedChannel;
 import io.grpc.ManagedChannelBuilder;
 import io.grpc.Status;
@@ -24,9 +26,11 @@ import java.util.Iterator;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
@@ -34,13 +38,23 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 /** One message among a thousand crashes every worker that receives it. */
 @Timeout(180)
 @Execution(ExecutionMode.CONCURRENT)
-@Tag("long")
-@Tag("rotation-4")
-class PoisonMessageIT extends SharedBroker {
+@Tag("clients")
+class PoisonMessageIT {
 
   private static final int MESSAGES = 1_000;
   private static final int POISON = 100;
   private static final int ATTEMPTS_MAX = 2;
+
+  @RegisterExtension static final Brokers brokers = new Brokers();
+
+  private static Broker broker;
+  private static TestClient client;
+
+  @BeforeAll
+  static void start() {
+    broker = brokers.start();
+    client = broker.client();
+  }
 
   @Test
   void shouldDeadLetterItAtTheLimitIfWorkersSubscribe(@TempDir Path folder) throws Exception {
@@ -49,7 +63,7 @@ class PoisonMessageIT extends SharedBroker {
 
     int crashes = 0;
     while (depth("subscribed") > 0 && crashes <= 2 * ATTEMPTS_MAX) {
-      Process worker = PoisonedWorker.start(broker.address().toString(), "subscribed", log);
+      Process worker = PoisonedWorker.start(broker.url(), "subscribed", log);
       try {
         while (!worker.waitFor(200, TimeUnit.MILLISECONDS) && depth("subscribed") > 0) {
           // The same worker waits for the leases of the one that has crashed.

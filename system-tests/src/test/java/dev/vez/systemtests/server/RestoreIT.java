@@ -1,11 +1,7 @@
 package dev.vez.systemtests.server;
 
-import static dev.vez.systemtests.server.Answers.join;
-import static dev.vez.systemtests.server.BackupSteps.address;
 import static dev.vez.systemtests.server.BackupSteps.assertHasJobs;
 import static dev.vez.systemtests.server.BackupSteps.backUp;
-import static dev.vez.systemtests.server.BackupSteps.brokerWithJobs;
-import static dev.vez.systemtests.server.BackupSteps.connect;
 import static dev.vez.systemtests.server.BackupSteps.createBackup;
 import static dev.vez.systemtests.server.BackupSteps.errorOf;
 import static dev.vez.systemtests.server.BackupSteps.filesIn;
@@ -13,17 +9,13 @@ import static dev.vez.systemtests.server.BackupSteps.flipBit;
 import static dev.vez.systemtests.server.BackupSteps.largestTableIn;
 import static dev.vez.systemtests.server.BackupSteps.outputOf;
 import static dev.vez.systemtests.server.BackupSteps.restore;
+import static dev.vez.systemtests.server.BackupSteps.startWithJobs;
 import static dev.vez.systemtests.server.BackupSteps.vez;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.vez.app.config.Config;
-import dev.vez.app.server.TestConfig;
-import dev.vez.app.server.VezServer;
-import dev.vez.app.tls.GeneratedSecret;
 import dev.vez.cli.Invocation;
-import dev.vez.cli.demo.LoopbackPorts;
-import dev.vez.systemtests.harness.NewQueue;
-import dev.vez.systemtests.harness.TestClient;
+import dev.vez.systemtests.harness.Broker;
+import dev.vez.systemtests.harness.Brokers;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -31,6 +23,7 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
@@ -38,6 +31,8 @@ import org.junit.jupiter.api.io.TempDir;
  * can read.
  */
 final class RestoreIT {
+
+  @RegisterExtension final Brokers brokers = new Brokers();
 
   @TempDir private Path folder;
   private Path old;
@@ -55,17 +50,17 @@ final class RestoreIT {
   void shouldWarnOfABrokerThatHasLostItsData() throws IOException {
     String full;
     Path definitions = folder.resolve("definitions.toml");
-    try (VezServer server = brokerWithJobs(old, 7)) {
-      outputOf(vez("--addr", address(server), "config", "set", "backup.broker", "prod"));
-      full = backUp(server, backups);
-      Files.writeString(definitions, outputOf(vez("--addr", address(server), "export")));
+    try (Broker broker = startWithJobs(brokers.at(old), 7)) {
+      outputOf(broker.invoke("config", "set", "backup.broker", "prod"));
+      full = backUp(broker, backups);
+      Files.writeString(definitions, outputOf(broker.invoke("export")));
     }
     String advice = "The latest one is " + full + " (queues: 2, messages: 7)";
 
-    try (VezServer empty = VezServer.start(TestConfig.in(folder.resolve("empty")))) {
+    try (Broker empty = brokers.start()) {
       assertThat(createBackup(empty, backups).err()).contains("another broker, prod", advice);
       // Neither a first backup nor the old definitions make it the old broker.
-      outputOf(vez("--addr", address(empty), "import", definitions, "--yes"));
+      outputOf(empty.invoke("import", definitions, "--yes"));
       Invocation created = createBackup(empty, backups);
       assertThat(created.code()).isZero();
       assertThat(created.out()).contains("(queues: 2, messages: 0)");
@@ -81,19 +76,19 @@ final class RestoreIT {
     assertThat(latest.err()).contains(advice, "--backup");
     assertThat(outputOf(vez("backup", "restore", backups, "--data-dir", data, "--backup", full)))
         .contains("of broker prod", "(queues: 2, messages: 7)");
-    try (VezServer restored = VezServer.start(TestConfig.in(data))) {
+    try (Broker restored = brokers.at(data).start()) {
       assertThat(createBackup(restored, backups).out()).contains("of broker prod");
     }
   }
 
   @Test
   void shouldNotBackUpADamagedStore() throws IOException {
-    brokerWithJobs(old, 7).close();
-    try (VezServer server = VezServer.start(TestConfig.in(old))) {
+    startWithJobs(brokers.at(old), 7).stop();
+    try (Broker broker = brokers.at(old).start()) {
       Path table = largestTableIn(old);
       flipBit(table);
 
-      assertThat(errorOf(createBackup(server, backups)))
+      assertThat(errorOf(createBackup(broker, backups)))
           .contains("its store is damaged", table.getFileName().toString());
     }
     assertThat(errorOf(vez("backup", "list", backups))).contains("there is no backup");
@@ -101,8 +96,8 @@ final class RestoreIT {
 
   @Test
   void shouldNeverRestoreOverABroker() {
-    try (VezServer server = brokerWithJobs(old, 7)) {
-      backUp(server, backups);
+    try (Broker broker = startWithJobs(brokers.at(old), 7)) {
+      backUp(broker, backups);
       assertThat(errorOf(restore(backups, old))).contains("is not empty");
     }
     assertThat(errorOf(restore(backups, old))).contains("is not empty", "\"groups\"");
@@ -114,43 +109,44 @@ final class RestoreIT {
 
   @Test
   void shouldKeepMessagesPrivateInVolumesThatEveryoneCanRead() throws IOException {
+    Broker restored = brokers.cluster(1).node(1);
+    Broker fresh = brokers.cluster(1).node(1);
+    data = restored.dataFolder();
     Path volume = folder.resolve("volume");
     Path salvaged = folder.resolve("salvaged");
     for (Path each : List.of(old, volume, data, salvaged)) {
       Files.createDirectories(each.resolve("lost+found"));
       Files.setPosixFilePermissions(each, PosixFilePermissions.fromString("rwxr-xr-x"));
     }
-    try (VezServer server = brokerWithJobs(old, 7)) {
-      backUp(server, backups);
-      backUp(server, volume);
+    try (Broker broker = startWithJobs(brokers.at(old), 7)) {
+      backUp(broker, backups);
+      backUp(broker, volume);
     }
     outputOf(restore(volume, data));
     outputOf(vez("store", "salvage", "--data-dir", old, "--to", salvaged));
-    VezServer.start(firstNode(data)).close();
-    VezServer.start(firstNode(folder.resolve("node"))).close();
+    restored.start().stop();
+    fresh.start().stop();
 
     for (Path file : filesIn(volume)) {
       assertThat(permissionsOf(file)).isEqualTo("rw-------");
     }
-    for (String each :
+    for (Path each :
         List.of(
-            "backups",
-            "old/groups",
-            "data/groups",
-            "data/consensus",
-            "node/consensus",
-            "salvaged/groups")) {
-      assertThat(permissionsOf(folder.resolve(each))).as(each).isEqualTo("rwx------");
+            backups,
+            old.resolve("groups"),
+            data.resolve("groups"),
+            data.resolve("consensus"),
+            fresh.dataFolder().resolve("consensus"),
+            salvaged.resolve("groups"))) {
+      assertThat(permissionsOf(each)).as("%s", each).isEqualTo("rwx------");
     }
   }
 
   @Test
   void shouldSalvageANodeOfAClusterOnlyOnRequest() throws IOException {
-    try (VezServer node = VezServer.start(firstNode(old));
-        TestClient client = connect(node)) {
-      join(client.createQueue(NewQueue.named("jobs")));
-      Jobs.enqueue(client, 0, 7);
-    }
+    Broker node = startWithJobs(brokers.cluster(1).node(1), 7);
+    node.stop();
+    old = node.dataFolder();
     Files.writeString(old.resolve("identity"), "damaged");
 
     assertThat(errorOf(vez("store", "salvage", "--data-dir", old, "--to", data)))
@@ -160,15 +156,6 @@ final class RestoreIT {
         .contains("(queues: 2, messages: 7)", "Lost file identity", "it is complete up to ");
 
     assertHasJobs(data, 7);
-  }
-
-  private static Config firstNode(Path data) {
-    return TestConfig.with(
-        data,
-        "server.listen_addr=127.0.0.1:" + LoopbackPorts.free(),
-        "cluster.enabled=true",
-        "cluster.secret=" + GeneratedSecret.create(),
-        "cluster.bind_addr=127.0.0.1:" + LoopbackPorts.free());
   }
 
   private static String permissionsOf(Path path) throws IOException {

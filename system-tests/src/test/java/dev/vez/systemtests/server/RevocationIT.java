@@ -4,7 +4,6 @@ import static dev.vez.systemtests.server.Answers.join;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
-import dev.vez.client.ClientOptions;
 import dev.vez.protos.fila.v1.ConsumeRequest;
 import dev.vez.protos.fila.v1.ConsumeResponse;
 import dev.vez.protos.fila.v1.CreateApiKeyResponse;
@@ -12,12 +11,12 @@ import dev.vez.protos.fila.v1.EnqueueRequest;
 import dev.vez.protos.fila.v1.EnqueueResponse;
 import dev.vez.protos.fila.v1.FilaServiceGrpc;
 import dev.vez.systemtests.harness.ApiKeys;
-import dev.vez.systemtests.harness.BrokerSpec;
-import dev.vez.systemtests.harness.ClusterMember;
+import dev.vez.systemtests.harness.Broker;
+import dev.vez.systemtests.harness.Brokers;
+import dev.vez.systemtests.harness.Cluster;
 import dev.vez.systemtests.harness.FaultyNetwork.Cut;
 import dev.vez.systemtests.harness.NewQueue;
 import dev.vez.systemtests.harness.TestClient;
-import dev.vez.systemtests.harness.TestCluster;
 import io.grpc.Channel;
 import io.grpc.ClientInterceptors;
 import io.grpc.ManagedChannel;
@@ -27,7 +26,6 @@ import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.MetadataUtils;
 import io.grpc.stub.StreamObserver;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -39,56 +37,36 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
-import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Revokes an API key while one node cannot learn about it. */
-@Tag("cluster")
 @EnabledOnOs(OS.LINUX)
 @Timeout(300)
-@Tag("long")
-@Tag("rotation-1")
+@Tag("clusters")
 final class RevocationIT {
-
-  private static final String ROOT = "a-bootstrap-key-of-more-than-32-characters";
-  private static final Duration START_MAX = Duration.ofMinutes(3);
 
   /** The leader waits for no other node. The rest is a margin for a busy machine. */
   private static final Duration REVOCATION_MAX = Duration.ofSeconds(5);
 
-  private final List<ManagedChannel> channels = new ArrayList<>();
+  @RegisterExtension final Brokers brokers = new Brokers();
 
   @Test
-  void shouldRevokeAKeyAtANodeThatIsCutOff(@TempDir Path folder) {
-    BrokerSpec spec =
-        BrokerSpec.in(folder)
-            .withJvmFlags("-Xmx256m")
-            .withSettings(
-                Map.of(
-                    "auth.bootstrap_apikey",
-                    '"' + ROOT + '"',
-                    "cluster.election_timeout_ms",
-                    "2000"));
-    try (TestCluster cluster = new TestCluster(spec)) {
-      cluster.members().forEach(ClusterMember::start);
-      cluster.members().forEach(member -> member.awaitServing(START_MAX));
-      cluster.awaitWhole(START_MAX);
-      int leader = cluster.leader();
-      int cutOff = leader % TestCluster.NODES + 1;
-      try (TestClient root =
-          TestClient.of(
-              cluster.member(leader).process().address(), ClientOptions.DEFAULT.withApiKey(ROOT))) {
-        revoke(cluster, root, cutOff);
-      }
-    } finally {
-      channels.forEach(ManagedChannel::shutdownNow);
-    }
-  }
-
-  private void revoke(TestCluster cluster, TestClient root, int cutOff) {
+  void shouldRevokeAKeyAtANodeThatIsCutOff() {
+    Cluster cluster =
+        brokers
+            .cluster(3)
+            .asProcesses()
+            .withFaultyNetwork()
+            .each(Broker::withApiKey)
+            .with("cluster.election_timeout_ms=2000")
+            .start();
+    Broker leader = cluster.awaitLeader();
+    int cutOff = cluster.others(leader.node()).getFirst().node();
+    TestClient root = leader.client();
     CreateApiKeyResponse key = ApiKeys.create(root, "app", "consume:*", "produce:results");
     join(root.createQueue(NewQueue.named("results")));
     List<Channel> nodes =
-        cluster.members().stream().map(member -> connect(member, key.getKey())).toList();
+        cluster.nodes().stream().map(member -> connect(member, key.getKey())).toList();
     List<Call<ConsumeResponse>> streams = new ArrayList<>();
     for (Channel node : nodes) {
       String queue = "queue-" + streams.size();
@@ -109,7 +87,7 @@ final class RevocationIT {
     ApiKeys.revoke(root, key.getKeyId());
 
     assertThat(Duration.ofNanos(System.nanoTime() - start)).isLessThan(REVOCATION_MAX);
-    for (ClusterMember member : cluster.members()) {
+    for (Broker member : cluster.nodes()) {
       boolean isCutOff = member.node() == cutOff;
       Status.Code expected = isCutOff ? Status.Code.UNAVAILABLE : Status.Code.UNAUTHENTICATED;
       assertThat(enqueue(nodes.get(member.node() - 1))).isEqualTo(expected);
@@ -117,12 +95,10 @@ final class RevocationIT {
     }
   }
 
-  private Channel connect(ClusterMember member, String token) {
+  private Channel connect(Broker member, String token) {
     ManagedChannel channel =
-        ManagedChannelBuilder.forAddress("127.0.0.1", member.process().address().port())
-            .usePlaintext()
-            .build();
-    channels.add(channel);
+        ManagedChannelBuilder.forAddress("127.0.0.1", member.port()).usePlaintext().build();
+    brokers.closeLater(channel::shutdownNow);
     Metadata headers = new Metadata();
     headers.put(
         Metadata.Key.of("authorization", Metadata.ASCII_STRING_MARSHALLER), "Bearer " + token);

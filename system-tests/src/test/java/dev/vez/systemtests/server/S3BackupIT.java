@@ -1,19 +1,20 @@
 package dev.vez.systemtests.server;
 
-import static dev.vez.systemtests.server.Answers.join;
+import static dev.vez.systemtests.server.BackupSteps.assertHasJobs;
+import static dev.vez.systemtests.server.BackupSteps.backUp;
+import static dev.vez.systemtests.server.BackupSteps.outputOf;
+import static dev.vez.systemtests.server.BackupSteps.restore;
+import static dev.vez.systemtests.server.BackupSteps.startWithJobs;
+import static dev.vez.systemtests.server.BackupSteps.vez;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assumptions.assumeThat;
 
-import dev.vez.app.server.TestConfig;
-import dev.vez.app.server.VezServer;
-import dev.vez.app.tls.CertificateAuthority;
 import dev.vez.app.tls.Identity;
-import dev.vez.app.tls.PemFile;
 import dev.vez.cli.Invocation;
 import dev.vez.cli.demo.LoopbackPorts;
-import dev.vez.client.BrokerAddress;
-import dev.vez.systemtests.harness.NewQueue;
-import dev.vez.systemtests.harness.TestClient;
+import dev.vez.systemtests.harness.Broker;
+import dev.vez.systemtests.harness.Brokers;
+import dev.vez.systemtests.harness.TestCertificates;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.net.URI;
@@ -32,16 +33,21 @@ import org.gaul.s3proxy.auth.AuthenticationType;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Backups in a bucket of an S3 server, which stores its objects in a folder. */
+@Tag("ci")
 final class S3BackupIT {
 
   private static final String TARGET = "s3://backups/brokers/vez";
 
   /** What listing the target prints once the store has answered. */
   private static final String REACHED = "Error: there is no backup in " + TARGET;
+
+  @RegisterExtension final Brokers brokers = new Brokers();
 
   @TempDir private Path folder;
 
@@ -54,9 +60,7 @@ final class S3BackupIT {
     Files.createDirectories(buckets.resolve("backups"));
     Properties properties = new Properties();
     properties.setProperty("jclouds.filesystem.basedir", buckets.toString());
-    CertificateAuthority authority = CertificateAuthority.create("S3 CA", Duration.ofDays(1));
-    Files.writeString(caFile(), PemFile.of(authority.identity().certificate()));
-    Identity identity = authority.issueServer(List.of("localhost"), Duration.ofDays(1));
+    Identity identity = TestCertificates.CA.issueServer(List.of("localhost"), Duration.ofDays(1));
     KeyStore keys = KeyStore.getInstance("PKCS12");
     keys.load(null, null);
     keys.setKeyEntry(
@@ -97,28 +101,22 @@ final class S3BackupIT {
 
   @Test
   void shouldRestoreFromABucket() throws IOException {
-    try (VezServer server = VezServer.start(TestConfig.in(folder.resolve("old")));
-        TestClient client = connect(server)) {
-      join(client.createQueue(NewQueue.named("jobs")));
-      Jobs.enqueue(client, 0, 100);
-      for (int i = 0; i < 2; i++) {
-        Invocation created =
-            Invocation.of("--addr", address(server), "backup", "create", TARGET + "/");
-        assertThat(created.err()).isEmpty();
-      }
-    }
-    List<String> both =
-        run("list").lines().skip(1).map(line -> line.substring(0, line.indexOf(' '))).toList();
-    assertThat(both).hasSize(2);
-    run("delete", both.getFirst());
-    assertThat(run("verify")).isEqualTo("1 backup is intact\n");
-    Path restored = folder.resolve("new");
-    run("restore", "--data-dir", restored.toString());
+    Broker broker = startWithJobs(brokers.create(), 100);
+    backUp(broker, TARGET + "/");
+    backUp(broker, TARGET + "/");
 
-    try (VezServer server = VezServer.start(TestConfig.in(restored));
-        TestClient client = connect(server)) {
-      assertThat(Jobs.consume(client, 100)).isEqualTo(Jobs.numbers(0, 100));
-    }
+    List<String> both =
+        outputOf(vez("backup", "list", TARGET))
+            .lines()
+            .skip(1)
+            .map(line -> line.substring(0, line.indexOf(' ')))
+            .toList();
+    assertThat(both).hasSize(2);
+    outputOf(vez("backup", "delete", TARGET, both.getFirst()));
+    assertThat(outputOf(vez("backup", "verify", TARGET))).isEqualTo("1 backup is intact\n");
+    Path restored = folder.resolve("new");
+    outputOf(restore(TARGET, restored));
+    assertHasJobs(restored, 100);
   }
 
   @Test
@@ -152,7 +150,7 @@ final class S3BackupIT {
   void shouldTrustTheCaBundleOfTheAwsTools() throws IOException {
     System.setProperty(
         "aws.endpointUrl", "https://localhost:" + Objects.requireNonNull(store).getSecurePort());
-    String ca = caFile().toString();
+    String ca = TestCertificates.AUTHORITY.toString();
 
     assertThat(listingIn(Map.of())).contains("unknown CA; set AWS_CA_BUNDLE");
     assertThat(listingIn(Map.of("AWS_CA_BUNDLE", ca, "SSL_CERT_FILE", "none"))).startsWith(REACHED);
@@ -189,34 +187,11 @@ final class S3BackupIT {
     }
   }
 
-  private Path caFile() {
-    return folder.resolve("ca.pem");
-  }
-
   private static String listingIn(Map<String, String> environment) {
     return Invocation.in(environment, "backup", "list", TARGET).err();
   }
 
   private static String listing(String target) {
     return Invocation.of("backup", "list", target).err();
-  }
-
-  private static String run(String command, String... options) {
-    String[] words = new String[3 + options.length];
-    words[0] = "backup";
-    words[1] = command;
-    words[2] = TARGET;
-    System.arraycopy(options, 0, words, 3, options.length);
-    Invocation done = Invocation.of(words);
-    assertThat(done.err()).isEmpty();
-    return done.out();
-  }
-
-  private static TestClient connect(VezServer server) {
-    return TestClient.of(new BrokerAddress("127.0.0.1", server.port()));
-  }
-
-  private static String address(VezServer server) {
-    return "http://127.0.0.1:" + server.port();
   }
 }

@@ -1,22 +1,21 @@
 package dev.vez.systemtests.server;
 
 import static dev.vez.systemtests.server.Answers.join;
-import static dev.vez.systemtests.server.BackupSteps.address;
 import static dev.vez.systemtests.server.BackupSteps.assertDoesNotStart;
 import static dev.vez.systemtests.server.BackupSteps.assertHasJobs;
-import static dev.vez.systemtests.server.BackupSteps.brokerWithJobs;
-import static dev.vez.systemtests.server.BackupSteps.connect;
 import static dev.vez.systemtests.server.BackupSteps.errorOf;
 import static dev.vez.systemtests.server.BackupSteps.filesIn;
 import static dev.vez.systemtests.server.BackupSteps.outputOf;
+import static dev.vez.systemtests.server.BackupSteps.startWithJobs;
 import static dev.vez.systemtests.server.BackupSteps.vez;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
-import dev.vez.app.server.VezServer;
 import dev.vez.cli.Invocation;
 import dev.vez.cli.demo.LoopbackPorts;
 import dev.vez.ports.runtime.Conditions;
+import dev.vez.systemtests.harness.Broker;
+import dev.vez.systemtests.harness.Brokers;
 import dev.vez.systemtests.harness.NewQueue;
 import dev.vez.systemtests.harness.Programs;
 import dev.vez.systemtests.harness.TestClient;
@@ -36,6 +35,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
 import software.amazon.awssdk.http.urlconnection.UrlConnectionHttpClient;
@@ -43,12 +43,13 @@ import software.amazon.awssdk.regions.Region;
 import software.amazon.awssdk.services.s3.S3Client;
 
 /** Backups with default settings in S3 servers that differ from Amazon's. */
-@Tag("long")
-@Tag("rotation-5")
+@Tag("extended")
 final class S3ServersIT {
 
   private static final String TARGET = "s3://backups/brokers/vez";
   private static final int JOBS = 10;
+
+  @RegisterExtension final Brokers brokers = new Brokers();
 
   @TempDir private Path folder;
 
@@ -96,29 +97,26 @@ final class S3ServersIT {
     startRclone();
     vez.add(1, "AWS_REQUEST_CHECKSUM_CALCULATION=when_supported");
 
-    try (VezServer server = brokerWithJobs(folder.resolve("old"), JOBS)) {
-      assertThat(errorOf(backup("create", TARGET, "--addr", address(server))))
-          .contains("cannot read back");
-    }
+    Broker broker = startWithJobs(brokers.create(), JOBS);
+    assertThat(errorOf(backup("create", TARGET, "--addr", broker.url())))
+        .contains("cannot read back");
     assertThat(filesIn(folder.resolve("s3")))
         .noneMatch(file -> file.toString().endsWith("manifest"));
   }
 
   private void backUpAndRestore() throws IOException, InterruptedException {
-    String first;
-    try (VezServer server = brokerWithJobs(folder.resolve("old"), JOBS);
-        TestClient client = connect(server)) {
-      // Makes a file that is uploaded in many chunks.
-      byte[] noise = new byte[900_000];
-      join(client.createQueue(NewQueue.named("large")));
-      for (int i = 0; i < 10; i++) {
-        new Random(i).nextBytes(noise);
-        join(client.enqueue("large", Map.of(), ByteString.copyFrom(noise)));
-      }
-      first = outputOf(backup("create", TARGET, "--addr", address(server))).split(" ", -1)[2];
-      assertThat(outputOf(backup("create", TARGET, "--addr", address(server))))
-          .contains("with 8 MiB, of which 0 MiB were new");
+    Broker broker = startWithJobs(brokers.create(), JOBS);
+    TestClient client = broker.client();
+    // Makes a file that is uploaded in many chunks.
+    byte[] noise = new byte[900_000];
+    join(client.createQueue(NewQueue.named("large")));
+    for (int i = 0; i < 10; i++) {
+      new Random(i).nextBytes(noise);
+      join(client.enqueue("large", Map.of(), ByteString.copyFrom(noise)));
     }
+    String first = outputOf(backup("create", TARGET, "--addr", broker.url())).split(" ", -1)[2];
+    assertThat(outputOf(backup("create", TARGET, "--addr", broker.url())))
+        .contains("with 8 MiB, of which 0 MiB were new");
     outputOf(backup("delete", TARGET, first));
     assertThat(outputOf(backup("verify", TARGET))).isEqualTo("1 backup is intact\n");
 

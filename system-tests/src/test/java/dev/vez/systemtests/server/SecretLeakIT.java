@@ -2,17 +2,17 @@ package dev.vez.systemtests.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.vez.app.tls.CertificateAuthority;
 import dev.vez.app.tls.GeneratedSecret;
-import dev.vez.app.tls.Identity;
 import dev.vez.app.tls.PemFile;
 import dev.vez.cli.Invocation;
 import dev.vez.cli.demo.LoopbackPorts;
+import dev.vez.systemtests.harness.Broker;
+import dev.vez.systemtests.harness.Brokers;
+import dev.vez.systemtests.harness.TestCertificates;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.Base64;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -24,22 +24,22 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Whoever reads backups, logs or the runtime configuration must not find a usable secret. */
-@Timeout(120)
-@Tag("long")
+@Timeout(300)
+@Tag("ci")
 final class SecretLeakIT {
 
-  private static final Duration DAY = Duration.ofDays(1);
-  private static final String ROOT = "a-bootstrap-key-of-more-than-32-characters";
   private static final String METRICS_TOKEN = "a-token-that-only-prometheus-knows";
   private static final String UNKNOWN = "vez_a-key-that-was-mistyped-or-belongs-elsewhere";
   private static final Pattern TOKEN = Pattern.compile("vez_[\\w-]{43}");
 
   private record Key(String id, String token) {}
 
-  @TempDir private Path settings;
+  @RegisterExtension final Brokers brokers = new Brokers();
+
   @TempDir private Path data;
 
   private final String clusterSecret = GeneratedSecret.create();
@@ -52,17 +52,14 @@ final class SecretLeakIT {
   private final StringBuilder output = new StringBuilder();
 
   @Test
-  void shouldRevealNoSecret() throws IOException, InterruptedException {
+  void shouldRevealNoSecret() throws IOException {
     Path config = configure();
-    List<String> log;
-    try (ServerProcess server = ServerProcess.start(data, "--config", config.toString())) {
-      environment.put("VEZ_ADDR", "https://localhost:" + server.awaitPort());
-      environment.put("VEZ_TLS_CA_CERT", settings.resolve("ca.pem").toString());
-      useAndMisuse();
-      server.terminate();
-      server.awaitExit();
-      log = server.lines();
-    }
+    Broker broker = brokers.at(data).asProcess().withOptions("--config", config.toString()).start();
+    environment.put("VEZ_ADDR", "https://localhost:" + broker.port());
+    environment.put("VEZ_TLS_CA_CERT", TestCertificates.AUTHORITY.toString());
+    useAndMisuse();
+    broker.stop();
+    List<String> log = broker.process().lines();
     // The command line sets the level of this process.
     mistakesInTheConfiguration(Files.readString(config).replace("\"trace\"", "\"info\""));
 
@@ -84,12 +81,7 @@ final class SecretLeakIT {
   }
 
   private Path configure() throws IOException {
-    CertificateAuthority authority = CertificateAuthority.create("Vez CA", DAY);
-    Identity broker = authority.issueServer(List.of("localhost"), DAY);
-    Files.writeString(settings.resolve("ca.pem"), PemFile.of(authority.identity().certificate()));
-    Files.writeString(settings.resolve("broker.pem"), PemFile.of(broker.certificate()));
-    Files.writeString(settings.resolve("broker.key"), PemFile.of(broker.key()));
-    byte[] key = broker.key().getEncoded();
+    byte[] key = PemFile.privateKey(TestCertificates.KEY).getEncoded();
     // The second line of the file, because the first one is similar in all keys.
     secrets.put("the private key", Base64.getEncoder().encodeToString(key).substring(64));
     secrets.put(
@@ -97,19 +89,19 @@ final class SecretLeakIT {
         new String(key, key.length - 32, 32, StandardCharsets.ISO_8859_1));
     addClusterSecret("the cluster secret", clusterSecret);
     addClusterSecret("the previous cluster secret", previousSecret);
-    secrets.put("the bootstrap key", ROOT);
+    secrets.put("the bootstrap key", Broker.ROOT_KEY);
     secrets.put("the token for metrics", METRICS_TOKEN);
     secrets.put("an unknown API key", UNKNOWN);
     return Files.writeString(
-        settings.resolve("vez.toml"),
+        brokers.folder().resolve("vez.toml"),
         """
         log.level = "trace"
         audit.file = "%s/audit.log"
         auth.bootstrap_apikey = "%s"
         http.listen_addr = "127.0.0.1:0"
         http.metrics_token = "%s"
-        tls.cert_file = "%s/broker.pem"
-        tls.key_file = "%s/broker.key"
+        tls.cert_file = "%s"
+        tls.key_file = "%s"
         cluster.enabled = true
         cluster.bind_addr = "127.0.0.1:%d"
         cluster.advertise_client_addr = "127.0.0.1:1"
@@ -118,10 +110,10 @@ final class SecretLeakIT {
         """
             .formatted(
                 data,
-                ROOT,
+                Broker.ROOT_KEY,
                 METRICS_TOKEN,
-                settings,
-                settings,
+                TestCertificates.CERTIFICATE,
+                TestCertificates.KEY,
                 LoopbackPorts.free(),
                 clusterSecret,
                 previousSecret));
@@ -135,7 +127,7 @@ final class SecretLeakIT {
   }
 
   private void useAndMisuse() {
-    environment.put("VEZ_API_KEY", ROOT);
+    environment.put("VEZ_API_KEY", Broker.ROOT_KEY);
     run("queue", "create", "orders");
     run("config", "set", "shared.name", "value");
     String token = createKey("--perm", "produce:orders").token();
@@ -177,12 +169,13 @@ final class SecretLeakIT {
     for (String broken :
         List.of(
             config.replace(clusterSecret + '"', clusterSecret),
-            config.replace(ROOT, ROOT + " with blanks"),
+            config.replace(Broker.ROOT_KEY, Broker.ROOT_KEY + " with blanks"),
             config.replace(METRICS_TOKEN + '"', METRICS_TOKEN + "\\q\""),
             config.replace("cluster.secret_previous", "cluster.secret_prevoius"),
-            config.replace("broker.pem", "broker.key"))) {
+            config.replace(
+                TestCertificates.CERTIFICATE.toString(), TestCertificates.KEY.toString()))) {
       assertThat(broken).isNotEqualTo(config);
-      Path file = Files.writeString(settings.resolve("broken.toml"), broken);
+      Path file = Files.writeString(brokers.folder().resolve("broken.toml"), broken);
       Invocation failed =
           Invocation.of(
               "server", "--config", file.toString(), "--data-dir", data.resolve("new").toString());

@@ -4,9 +4,6 @@ import static dev.vez.systemtests.server.Answers.join;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
-import dev.vez.app.server.TestConfig;
-import dev.vez.app.server.VezServer;
-import dev.vez.client.BrokerAddress;
 import dev.vez.client.Consumer;
 import dev.vez.client.VezException;
 import dev.vez.ports.runtime.Conditions;
@@ -18,9 +15,10 @@ import dev.vez.protos.fila.v1.ListConfigRequest;
 import dev.vez.protos.fila.v1.ListConfigResponse;
 import dev.vez.protos.fila.v1.RedriveRequest;
 import dev.vez.protos.fila.v1.RedriveResponse;
+import dev.vez.systemtests.harness.Broker;
+import dev.vez.systemtests.harness.Brokers;
 import dev.vez.systemtests.harness.NewQueue;
 import dev.vez.systemtests.harness.TestClient;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -31,13 +29,11 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Nested;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
 /**
  * Tests the status codes of {@code fila.v1}: one test for each row of the table that applies to a
@@ -46,29 +42,20 @@ import org.junit.jupiter.api.io.TempDir;
  * GroupReplicaFailureTest of the engine.
  */
 @Timeout(120)
-@Tag("long")
 final class StatusTableIT {
 
   private static final String NO_ID = UUID.randomUUID().toString();
 
-  @TempDir private Path folder;
+  @RegisterExtension final Brokers brokers = new Brokers();
 
-  @SuppressWarnings("NullAway.Init") // before each test
-  private VezServer server;
-
-  @SuppressWarnings("NullAway.Init")
+  private final String orders = Brokers.newQueue();
+  private final String other = Brokers.newQueue();
   private TestClient client;
 
   @BeforeEach
-  void start() {
-    startWith();
-    join(client.createQueue(NewQueue.named("orders")));
-  }
-
-  @AfterEach
-  void stop() {
-    client.close();
-    server.close();
+  void useSharedBroker() {
+    client = brokers.shared().client();
+    join(client.createQueue(NewQueue.named(orders)));
   }
 
   @Nested
@@ -86,11 +73,11 @@ final class StatusTableIT {
 
     @Test
     void shouldBeResourceExhaustedWhereAClientHasTooManyCalls() {
-      restartWith("limits.connections_max=2");
+      useOwnBroker("limits.connections_max=2");
       VezException refused = null;
       while (refused == null) {
         List<CompletableFuture<String>> sent =
-            Stream.generate(() -> enqueue("orders").toCompletableFuture()).limit(64).toList();
+            Stream.generate(() -> enqueue(orders).toCompletableFuture()).limit(64).toList();
         refused =
             sent.stream()
                 .map(StatusTableIT::outcome)
@@ -106,9 +93,9 @@ final class StatusTableIT {
 
     @Test
     void shouldBeResourceExhaustedWhereTheDiskIsBelowItsReserve() {
-      restartWith("storage.disk_reserve_bytes=" + (1L << 50));
+      useOwnBroker("storage.disk_reserve_bytes=" + (1L << 50));
 
-      VezException refused = failure(enqueue("orders"));
+      VezException refused = failure(enqueue(orders));
 
       assertThat(refused.code()).isEqualTo(VezException.Code.RESOURCE_EXHAUSTED);
       assertThat(refused).hasMessageContaining("storage.disk_reserve_bytes");
@@ -132,10 +119,10 @@ final class StatusTableIT {
 
     @Test
     void shouldEndWithNotFoundWhereTheQueueIsDeletedMeanwhile() {
-      Consumer consumer = consume("orders");
-      awaitFigures("orders", stats -> stats.getActiveConsumers() == 1);
+      Consumer consumer = consume(orders);
+      awaitFigures(orders, stats -> stats.getActiveConsumers() == 1);
 
-      join(client.deleteQueue("orders"));
+      join(client.deleteQueue(orders));
 
       assertCode(VezException.Code.NOT_FOUND, consumer.ended());
     }
@@ -154,48 +141,43 @@ final class StatusTableIT {
     void shouldBeInvalidArgumentWhereTheMessageIdIsEmptyOrNoUuid() {
       assertCode(
           VezException.Code.INVALID_ARGUMENT,
-          client.ack("orders", ""),
-          client.ack("orders", "m"),
-          client.nack("orders", "", ""),
-          client.nack("orders", "m", ""));
+          client.ack(orders, ""),
+          client.ack(orders, "m"),
+          client.nack(orders, "", ""),
+          client.nack(orders, "m", ""));
     }
 
     @Test
     void shouldBeNotFoundWhereTheMessageIsUnknown() {
       assertCode(
-          VezException.Code.NOT_FOUND,
-          client.ack("orders", NO_ID),
-          client.nack("orders", NO_ID, ""));
+          VezException.Code.NOT_FOUND, client.ack(orders, NO_ID), client.nack(orders, NO_ID, ""));
     }
 
     @Test
     void shouldBeNotFoundWhereTheMessageWasNeverDelivered() {
-      String id = join(enqueue("orders"));
+      String id = join(enqueue(orders));
 
-      assertCode(
-          VezException.Code.NOT_FOUND, client.ack("orders", id), client.nack("orders", id, ""));
+      assertCode(VezException.Code.NOT_FOUND, client.ack(orders, id), client.nack(orders, id, ""));
     }
 
     @Test
     void shouldBeNotFoundWhereTheMessageIsSettled() {
-      String id = join(enqueue("orders"));
-      consumeOne("orders");
-      join(client.ack("orders", id));
+      String id = join(enqueue(orders));
+      consumeOne(orders);
+      join(client.ack(orders, id));
 
-      assertCode(
-          VezException.Code.NOT_FOUND, client.ack("orders", id), client.nack("orders", id, ""));
+      assertCode(VezException.Code.NOT_FOUND, client.ack(orders, id), client.nack(orders, id, ""));
     }
 
     @Test
     void shouldBeNotFoundForANackWhereTheLeaseHasExpired() {
-      join(
-          client.createQueue(NewQueue.named("hasty").withVisibilityTimeout(Duration.ofSeconds(1))));
-      String id = join(enqueue("hasty"));
-      consumeOne("hasty");
-      awaitFigures("hasty", stats -> stats.getInFlight() == 0);
+      join(client.createQueue(NewQueue.named(other).withVisibilityTimeout(Duration.ofSeconds(1))));
+      String id = join(enqueue(other));
+      consumeOne(other);
+      awaitFigures(other, stats -> stats.getInFlight() == 0);
 
-      assertCode(VezException.Code.NOT_FOUND, client.nack("hasty", id, ""));
-      join(client.ack("hasty", id)); // The work is done, and nobody else has the message.
+      assertCode(VezException.Code.NOT_FOUND, client.nack(other, id, ""));
+      join(client.ack(other, id)); // The work is done, and nobody else has the message.
     }
   }
 
@@ -215,27 +197,27 @@ final class StatusTableIT {
     void shouldBeInvalidArgumentWhereTheVisibilityTimeoutIsTooShort() {
       assertCode(
           VezException.Code.INVALID_ARGUMENT,
-          create(NewQueue.named("q").withVisibilityTimeout(Duration.ofMillis(1))),
-          create(NewQueue.named("q").withVisibilityTimeout(Duration.ofMillis(999))));
-      join(create(NewQueue.named("q").withVisibilityTimeout(Duration.ZERO)));
+          create(NewQueue.named(other).withVisibilityTimeout(Duration.ofMillis(1))),
+          create(NewQueue.named(other).withVisibilityTimeout(Duration.ofMillis(999))));
+      join(create(NewQueue.named(other).withVisibilityTimeout(Duration.ZERO)));
     }
 
     @Test
     void shouldBeInvalidArgumentWhereAScriptDoesNotCompileOrLacksItsFunction() {
       assertCode(
           VezException.Code.INVALID_ARGUMENT,
-          create(NewQueue.named("q").withOnEnqueue("function on_enqueue(")),
-          create(NewQueue.named("q").withOnEnqueue("local x = 1")),
-          create(NewQueue.named("q").withOnFailure("function on_failure(")),
-          create(NewQueue.named("q").withOnFailure("local x = 1")));
+          create(NewQueue.named(other).withOnEnqueue("function on_enqueue(")),
+          create(NewQueue.named(other).withOnEnqueue("local x = 1")),
+          create(NewQueue.named(other).withOnFailure("function on_failure(")),
+          create(NewQueue.named(other).withOnFailure("local x = 1")));
     }
 
     @Test
     void shouldBeAlreadyExistsWhereTheQueueExists() {
       assertCode(
           VezException.Code.ALREADY_EXISTS,
-          create(NewQueue.named("orders")),
-          create(NewQueue.named("orders.dlq")));
+          create(NewQueue.named(orders)),
+          create(NewQueue.named(orders + ".dlq")));
     }
   }
 
@@ -261,6 +243,7 @@ final class StatusTableIT {
 
     @Test
     void shouldBeInvalidArgumentWhereTheKeyIsEmptyOrTooLong() {
+      useOwnBroker();
       assertCode(
           VezException.Code.INVALID_ARGUMENT,
           client.setConfig("", "v"),
@@ -270,6 +253,7 @@ final class StatusTableIT {
 
     @Test
     void shouldBeInvalidArgumentWhereTheValueIsTooLong() {
+      useOwnBroker();
       assertCode(VezException.Code.INVALID_ARGUMENT, client.setConfig("k", "v".repeat(1_025)));
       join(client.setConfig("k", "v".repeat(1_024)));
     }
@@ -318,6 +302,7 @@ final class StatusTableIT {
 
     @Test
     void shouldBeOkOtherwise() {
+      useOwnBroker();
       join(client.setConfig("a", "1"));
 
       assertThat(join(listConfig("")).getEntriesList()).hasSize(1);
@@ -345,7 +330,7 @@ final class StatusTableIT {
 
     @Test
     void shouldBeInvalidArgumentWhereTheQueueIsEmptyOrNoDeadLetterQueue() {
-      assertCode(VezException.Code.INVALID_ARGUMENT, redrive(""), redrive("orders"));
+      assertCode(VezException.Code.INVALID_ARGUMENT, redrive(""), redrive(orders));
     }
 
     @Test
@@ -359,14 +344,14 @@ final class StatusTableIT {
 
     @Test
     void shouldBeFailedPreconditionWhereTheParentQueueIsMissing() {
-      join(client.createQueue(NewQueue.named("lone.dlq")));
+      join(client.createQueue(NewQueue.named(other + ".dlq")));
 
-      assertCode(VezException.Code.FAILED_PRECONDITION, redrive("lone.dlq"));
+      assertCode(VezException.Code.FAILED_PRECONDITION, redrive(other + ".dlq"));
     }
 
     @Test
     void shouldBeOkOtherwise() {
-      assertThat(join(redrive("orders.dlq")).getRedriven()).isZero();
+      assertThat(join(redrive(orders + ".dlq")).getRedriven()).isZero();
     }
 
     private CompletionStage<RedriveResponse> redrive(String deadLetterQueue) {
@@ -376,14 +361,11 @@ final class StatusTableIT {
     }
   }
 
-  private void startWith(String... settings) {
-    server = VezServer.start(TestConfig.with(folder, settings));
-    client = TestClient.of(new BrokerAddress("127.0.0.1", server.port()));
-  }
-
-  private void restartWith(String... settings) {
-    stop();
-    startWith(settings);
+  /** Continues with a broker that only this test uses, and that has the same queue. */
+  private void useOwnBroker(String... settings) {
+    Broker broker = brokers.start();
+    join(broker.client().createQueue(NewQueue.named(orders)));
+    client = (settings.length == 0 ? broker : broker.start(settings)).client();
   }
 
   private CompletionStage<GetConfigResponse> getConfig(String key) {

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 @Timeout(180)
-@Tag("long")
+@Tag("extended")
 final class TemporaryServerIT {
 
   private static final String DATA = "glob:**/vez-temporary-*";

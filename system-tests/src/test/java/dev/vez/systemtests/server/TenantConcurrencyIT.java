@@ -14,8 +14,9 @@ import dev.vez.protos.vez.v1.ExplainResponse;
 import dev.vez.protos.vez.v1.TenantStatus;
 import dev.vez.protos.vez.v1.VezAdminGrpc;
 import dev.vez.protos.vez.v1.WaitReason;
+import dev.vez.systemtests.harness.Brokers;
 import dev.vez.systemtests.harness.NewQueue;
-import dev.vez.systemtests.harness.SharedBroker;
+import dev.vez.systemtests.harness.TestClient;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.CountDownLatch;
@@ -23,18 +24,29 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Limits that an operator sets for tenants while their messages are already in the queue. */
 @Timeout(120)
-class TenantConcurrencyIT extends SharedBroker {
+class TenantConcurrencyIT {
 
   /** Long enough for jobs to overlap. */
   private static final long JOB_NANOS = 5_000_000;
 
   private static final String SCRIPT =
       "function on_enqueue(msg) return { fairness_key = msg.headers.tenant } end";
+
+  @RegisterExtension static final Brokers brokers = new Brokers();
+
+  private static TestClient client;
+
+  @BeforeAll
+  static void start() {
+    client = brokers.start().client();
+  }
 
   /**
    * The jobs of the big tenant do not end until the small tenant has been served. Without a limit,

@@ -1,12 +1,11 @@
 package dev.vez.systemtests.server;
 
+import static dev.vez.systemtests.server.Answers.join;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
 import dev.vez.app.server.StartFailure;
-import dev.vez.app.server.TestConfig;
-import dev.vez.app.server.VezServer;
 import dev.vez.app.tls.CertificateAuthority;
 import dev.vez.app.tls.Identity;
 import dev.vez.app.tls.PemFile;
@@ -19,6 +18,8 @@ import dev.vez.client.VezException;
 import dev.vez.ports.runtime.Conditions;
 import dev.vez.protos.fila.v1.FilaAdminGrpc;
 import dev.vez.protos.fila.v1.ListQueuesRequest;
+import dev.vez.systemtests.harness.Broker;
+import dev.vez.systemtests.harness.Brokers;
 import dev.vez.systemtests.harness.NewQueue;
 import dev.vez.systemtests.harness.TestClient;
 import io.grpc.ChannelCredentials;
@@ -42,16 +43,16 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
-import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** TLS on the client port, with real connections. */
-@Timeout(60)
+@Timeout(180)
 @Execution(ExecutionMode.CONCURRENT)
 final class TlsIT {
 
@@ -60,7 +61,7 @@ final class TlsIT {
   private final CertificateAuthority authority = CertificateAuthority.create("Vez CA", DAY);
   private final CertificateAuthority other = CertificateAuthority.create("Other CA", DAY);
 
-  @TempDir private Path folder;
+  @RegisterExtension final Brokers brokers = new Brokers();
 
   @BeforeEach
   void createFiles() throws IOException {
@@ -73,103 +74,98 @@ final class TlsIT {
 
   @Test
   void shouldServeOnlyClientsWithTls() {
-    try (VezServer server = start()) {
-      try (TestClient client = client(server, new TlsOptions(file("ca.pem"), null, null))) {
-        assertThat(client.listQueues().toCompletableFuture().join().getQueuesList()).isEmpty();
-      }
+    Broker broker = start();
+    try (TestClient client = client(broker, new TlsOptions(file("ca.pem"), null, null))) {
+      assertThat(join(client.listQueues()).getQueuesList()).isEmpty();
+    }
 
-      ManagedChannel plaintext = channel(server, InsecureChannelCredentials.create());
-      try {
-        assertThatThrownBy(() -> listQueues(plaintext)).hasMessageStartingWith("UNAVAILABLE");
-      } finally {
-        plaintext.shutdownNow();
-      }
+    ManagedChannel plaintext = channel(broker, InsecureChannelCredentials.create());
+    try {
+      assertThatThrownBy(() -> listQueues(plaintext)).hasMessageStartingWith("UNAVAILABLE");
+    } finally {
+      plaintext.shutdownNow();
     }
   }
 
   @Test
   void shouldServeOnlyClientsWithACertificateOfItsCa() {
-    try (VezServer server = start("tls.ca_file=" + file("ca.pem"))) {
-      try (TestClient client = client(server, tls("app"))) {
-        assertThat(client.listQueues().toCompletableFuture().join().getQueuesList()).isEmpty();
-      }
-      for (TlsOptions rejected :
-          List.of(tls("stranger"), new TlsOptions(file("ca.pem"), null, null))) {
-        try (TestClient client = client(server, rejected)) {
-          assertThatThrownBy(() -> client.listQueues().toCompletableFuture().join())
-              .isInstanceOf(CompletionException.class)
-              .hasCauseInstanceOf(VezException.class);
-        }
+    Broker broker = start("tls.ca_file=" + file("ca.pem"));
+    try (TestClient client = client(broker, tls("app"))) {
+      assertThat(join(client.listQueues()).getQueuesList()).isEmpty();
+    }
+    for (TlsOptions rejected :
+        List.of(tls("stranger"), new TlsOptions(file("ca.pem"), null, null))) {
+      try (TestClient client = client(broker, rejected)) {
+        assertThatThrownBy(() -> join(client.listQueues()))
+            .isInstanceOf(CompletionException.class)
+            .hasCauseInstanceOf(VezException.class);
       }
     }
   }
 
   /** TLS resumes the session of a client that reconnects, without checking its certificate. */
   @Test
+  @Tag("extended")
   void shouldRejectAnExpiredCertificateOfAClientThatReconnects() throws IOException {
-    try (VezServer server = start("tls.ca_file=" + file("ca.pem"))) {
-      Identity brief = authority.issueClient("brief", Duration.ofSeconds(15));
-      ManagedChannel channel = resumingChannel(server, brief);
-      try {
-        listQueues(channel);
-        channel.enterIdle();
-        listQueues(channel);
-        channel.enterIdle();
-        Instant expiry = brief.certificate().getNotAfter().toInstant();
-        Conditions.await(() -> Instant.now().isAfter(expiry));
+    Broker broker = start("tls.ca_file=" + file("ca.pem"));
+    Identity brief = authority.issueClient("brief", Duration.ofSeconds(15));
+    ManagedChannel channel = resumingChannel(broker, brief);
+    try {
+      listQueues(channel);
+      channel.enterIdle();
+      listQueues(channel);
+      channel.enterIdle();
+      Instant expiry = brief.certificate().getNotAfter().toInstant();
+      Conditions.await(() -> Instant.now().isAfter(expiry));
 
-        assertThatThrownBy(() -> listQueues(channel))
-            .hasMessageStartingWith("UNAUTHENTICATED: the client certificate is no longer valid");
-      } finally {
-        channel.shutdownNow();
-      }
+      assertThatThrownBy(() -> listQueues(channel))
+          .hasMessageStartingWith("UNAUTHENTICATED: the client certificate is no longer valid");
+    } finally {
+      channel.shutdownNow();
     }
   }
 
   @Test
   void shouldTellUsersOfTheCommandLineWhatToChange() throws IOException {
     write("namesake", CertificateAuthority.create("Vez CA", DAY).identity());
-    try (VezServer server = start("tls.ca_file=" + file("ca.pem"))) {
-      String port = ":" + server.port();
-      String address = "https://localhost" + port;
-      String authorities = file("ca.pem").toString();
+    Broker broker = start("tls.ca_file=" + file("ca.pem"));
+    String port = ":" + broker.port();
+    String address = "https://localhost" + port;
+    String authorities = file("ca.pem").toString();
 
-      assertThat(vez("http://localhost" + port)).contains("if the broker uses TLS, use https://");
-      assertThat(vez(address)).contains("unknown CA; specify the CA with --tls-ca-cert");
-      assertThat(vez(address, "--tls-ca-cert", file("namesake.pem").toString()))
-          .as("another CA with the same name")
-          .contains("unknown CA; specify the CA with --tls-ca-cert")
-          .doesNotContain("http://");
-      assertThat(vez("https://127.0.0.1" + port, "--tls-ca-cert", authorities))
-          .contains("does not match the host name; use one of these names in --addr: ", "localhost")
-          .doesNotContain("SNIHostName");
-      assertThat(vez(address, "--tls-ca-cert", authorities))
-          .contains("requires a client certificate", "check --tls-cert and --tls-key");
-      assertThat(
-              vez(
-                  address,
-                  "--tls-ca-cert",
-                  authorities,
-                  "--tls-cert",
-                  file("stranger.pem").toString(),
-                  "--tls-key",
-                  file("stranger.key").toString()))
-          .contains("requires a client certificate signed by its CA");
-    }
+    assertThat(vez("http://localhost" + port)).contains("if the broker uses TLS, use https://");
+    assertThat(vez(address)).contains("unknown CA; specify the CA with --tls-ca-cert");
+    assertThat(vez(address, "--tls-ca-cert", file("namesake.pem").toString()))
+        .as("another CA with the same name")
+        .contains("unknown CA; specify the CA with --tls-ca-cert")
+        .doesNotContain("http://");
+    assertThat(vez("https://127.0.0.1" + port, "--tls-ca-cert", authorities))
+        .contains("does not match the host name; use one of these names in --addr: ", "localhost")
+        .doesNotContain("SNIHostName");
+    assertThat(vez(address, "--tls-ca-cert", authorities))
+        .contains("requires a client certificate", "check --tls-cert and --tls-key");
+    assertThat(
+            vez(
+                address,
+                "--tls-ca-cert",
+                authorities,
+                "--tls-cert",
+                file("stranger.pem").toString(),
+                "--tls-key",
+                file("stranger.key").toString()))
+        .contains("requires a client certificate signed by its CA");
   }
 
   @Test
   void shouldTellUsersWhichSideHasTheProblem() throws IOException {
     write("broker", authority.issueServer(List.of("localhost"), Duration.ofMinutes(-1)));
-    try (VezServer server = start()) {
-      assertThat(
-              vez("https://localhost:" + server.port(), "--tls-ca-cert", file("ca.pem").toString()))
-          .contains("its certificate has expired")
-          .doesNotContain("http://");
-    }
-    try (VezServer server = VezServer.start(TestConfig.in(folder.resolve("plaintext")))) {
-      assertThat(vez("https://localhost:" + server.port())).contains("the broker does not use TLS");
-    }
+    Broker broker = start();
+    assertThat(
+            vez("https://localhost:" + broker.port(), "--tls-ca-cert", file("ca.pem").toString()))
+        .contains("its certificate has expired")
+        .doesNotContain("http://");
+    assertThat(vez("https://localhost:" + brokers.shared().port()))
+        .contains("the broker does not use TLS");
   }
 
   /** Whoever followed the advice to use http:// would send an API key in clear text. */
@@ -179,23 +175,23 @@ final class TlsIT {
     write("broker", client.issueServer(List.of("localhost"), DAY));
     Files.writeString(
         file("broker.pem"), Files.readString(file("app.pem")), StandardOpenOption.APPEND);
-    try (VezServer server = start()) {
-      String address = "https://localhost:" + server.port();
+    Broker broker = start();
+    String address = "https://localhost:" + broker.port();
 
-      assertThat(vez(address, "--tls-ca-cert", file("ca.pem").toString()))
-          .startsWith("Error: cannot connect to the broker at " + address + ": ")
-          .contains("keyCertSign")
-          .doesNotContain("http://");
-    }
+    assertThat(vez(address, "--tls-ca-cert", file("ca.pem").toString()))
+        .startsWith("Error: cannot connect to the broker at " + address + ": ")
+        .contains("keyCertSign")
+        .doesNotContain("http://");
   }
 
   /** The server checks its files every ten seconds. */
   @Test
+  @Tag("extended")
   void shouldUseARenewedCertificateWithoutInterruptingAConsumer() throws Exception {
     BlockingQueue<String> delivered = new LinkedBlockingQueue<>();
-    try (VezServer server = start();
-        TestClient client = client(server, new TlsOptions(file("ca.pem"), null, null))) {
-      client.createQueue(NewQueue.named("orders")).toCompletableFuture().join();
+    Broker broker = start();
+    try (TestClient client = client(broker, new TlsOptions(file("ca.pem"), null, null))) {
+      join(client.createQueue(NewQueue.named("orders")));
       try (Consumer _ =
           client.consume(
               "orders",
@@ -203,24 +199,20 @@ final class TlsIT {
               message -> CompletableFuture.completedFuture(delivered.add(message.id())))) {
         Identity renewed = other.issueServer(List.of("localhost"), DAY);
         write("broker", renewed);
-        Conditions.await(
-            "the renewed certificate",
-            Duration.ofSeconds(15),
-            () -> isAccepted(server, "other-ca"));
+        Conditions.await("the renewed certificate", () -> isAccepted(broker, "other-ca"));
 
-        assertThat(isAccepted(server, "ca")).isFalse();
-        String id =
-            client.enqueue("orders", Map.of(), ByteString.EMPTY).toCompletableFuture().join();
-        assertThat(delivered.poll(20, TimeUnit.SECONDS)).isEqualTo(id);
+        assertThat(isAccepted(broker, "ca")).isFalse();
+        String id = join(client.enqueue("orders", Map.of(), ByteString.EMPTY));
+        assertThat(delivered.poll(60, TimeUnit.SECONDS)).isEqualTo(id);
       }
     }
   }
 
   /** Whether a new client that trusts this CA can connect. */
-  private boolean isAccepted(VezServer server, String authorityFile) {
+  private boolean isAccepted(Broker broker, String authorityFile) {
     try (TestClient client =
-        client(server, new TlsOptions(file(authorityFile + ".pem"), null, null))) {
-      return client.listQueues().toCompletableFuture().join().getQueuesList().size() == 2;
+        client(broker, new TlsOptions(file(authorityFile + ".pem"), null, null))) {
+      return join(client.listQueues()).getQueuesList().size() == 2;
     } catch (CompletionException rejected) {
       return false;
     }
@@ -235,12 +227,11 @@ final class TlsIT {
             file("app.key"), file("broker.pem"));
   }
 
-  private VezServer start(String... settings) {
-    String[] all = new String[settings.length + 2];
-    all[0] = "tls.cert_file=" + file("broker.pem");
-    all[1] = "tls.key_file=" + file("broker.key");
-    System.arraycopy(settings, 0, all, 2, settings.length);
-    return VezServer.start(TestConfig.with(folder.resolve("data"), all));
+  private Broker start(String... settings) {
+    return brokers
+        .create()
+        .with("tls.cert_file=" + file("broker.pem"), "tls.key_file=" + file("broker.key"))
+        .start(settings);
   }
 
   private static String vez(String address, String... options) {
@@ -253,19 +244,18 @@ final class TlsIT {
     return Invocation.of(all).err();
   }
 
-  private static TestClient client(VezServer server, @Nullable TlsOptions tls) {
+  private static TestClient client(Broker broker, TlsOptions tls) {
     return TestClient.of(
-        new BrokerAddress("localhost", server.port()),
-        tls == null ? ClientOptions.DEFAULT : ClientOptions.DEFAULT.withTls(tls));
+        new BrokerAddress("localhost", broker.port()), ClientOptions.DEFAULT.withTls(tls));
   }
 
-  private static ManagedChannel channel(VezServer server, ChannelCredentials credentials) {
-    return Grpc.newChannelBuilderForAddress("localhost", server.port(), credentials).build();
+  private static ManagedChannel channel(Broker broker, ChannelCredentials credentials) {
+    return Grpc.newChannelBuilderForAddress("localhost", broker.port(), credentials).build();
   }
 
   /** Java's own TLS resumes sessions; the default of gRPC does not. */
-  private ManagedChannel resumingChannel(VezServer server, Identity identity) throws IOException {
-    return NettyChannelBuilder.forAddress("localhost", server.port())
+  private ManagedChannel resumingChannel(Broker broker, Identity identity) throws IOException {
+    return NettyChannelBuilder.forAddress("localhost", broker.port())
         .sslContext(
             GrpcSslContexts.configure(SslContextBuilder.forClient(), SslProvider.JDK)
                 .trustManager(authority.identity().certificate())
@@ -277,7 +267,7 @@ final class TlsIT {
   private static void listQueues(ManagedChannel channel) {
     var _ =
         FilaAdminGrpc.newBlockingStub(channel)
-            .withDeadlineAfter(10, TimeUnit.SECONDS)
+            .withDeadlineAfter(60, TimeUnit.SECONDS)
             .listQueues(ListQueuesRequest.getDefaultInstance());
   }
 
@@ -286,7 +276,7 @@ final class TlsIT {
   }
 
   private Path file(String name) {
-    return folder.resolve(name);
+    return brokers.folder().resolve(name);
   }
 
   private void write(String name, Identity identity) throws IOException {

@@ -7,15 +7,14 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
 import dev.vez.app.server.StartFailure;
-import dev.vez.app.server.TestConfig;
-import dev.vez.app.server.VezServer;
-import dev.vez.app.tls.GeneratedSecret;
 import dev.vez.cli.Invocation;
-import dev.vez.client.BrokerAddress;
 import dev.vez.client.Consumer;
 import dev.vez.client.VezException;
 import dev.vez.protos.fila.v1.FilaAdminGrpc;
 import dev.vez.protos.fila.v1.ListConfigRequest;
+import dev.vez.systemtests.harness.Broker;
+import dev.vez.systemtests.harness.Brokers;
+import dev.vez.systemtests.harness.ExpectErrors;
 import dev.vez.systemtests.harness.NewQueue;
 import dev.vez.systemtests.harness.ReceivedMessage;
 import dev.vez.systemtests.harness.TestClient;
@@ -30,11 +29,10 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -44,39 +42,30 @@ final class VezServerIT {
   private static final String BY_TENANT =
       "function on_enqueue(msg) return { fairness_key = msg.headers[\"tenant\"] } end";
 
-  @TempDir private Path folder;
+  @RegisterExtension final Brokers brokers = new Brokers();
 
-  @SuppressWarnings("NullAway.Init") // before each test
-  private VezServer server;
-
-  @SuppressWarnings("NullAway.Init")
+  private Broker broker;
   private TestClient client;
 
   @BeforeEach
   void start() {
-    server = VezServer.start(TestConfig.in(folder));
-    client = TestClient.of(new BrokerAddress("127.0.0.1", server.port()));
-  }
-
-  @AfterEach
-  void stop() {
-    client.close();
-    server.close();
+    broker = brokers.start();
+    client = broker.client();
   }
 
   @Test
   void shouldTakeAMessageFromPublishToAckByCommandLine() {
-    assertThat(vez("queue", "list")).isEqualTo(printed("No queues found.\n"));
-    assertThat(vez("queue", "create", "orders", "--on-enqueue", BY_TENANT))
+    assertThat(broker.invoke("queue", "list")).isEqualTo(printed("No queues found.\n"));
+    assertThat(broker.invoke("queue", "create", "orders", "--on-enqueue", BY_TENANT))
         .isEqualTo(printed("Created queue \"orders\"\n"));
-    assertThat(vez("queue", "create", "orders"))
+    assertThat(broker.invoke("queue", "create", "orders"))
         .isEqualTo(printed("Nothing changed: queue \"orders\" exists\n"));
 
-    Invocation sent = vez("publish", "orders", "hello", "--header", "tenant=acme");
+    Invocation sent = broker.invoke("publish", "orders", "hello", "--header", "tenant=acme");
     assertThat(sent.code()).isZero();
     String id = sent.out().strip();
 
-    assertThat(vez("queue", "inspect", "orders"))
+    assertThat(broker.invoke("queue", "inspect", "orders"))
         .isEqualTo(
             printed(
                 """
@@ -98,29 +87,31 @@ final class VezServerIT {
                   on_enqueue script:
                     function on_enqueue(msg) return { fairness_key = msg.headers["tenant"] } end
                 """));
-    assertThat(vez("consume", "orders", "--count", "1"))
+    assertThat(broker.invoke("consume", "orders", "--count", "1"))
         .isEqualTo(printed(id + "  tenant=acme  attempts=0\n  tenant: acme\n  hello\n"));
-    assertThat(vez("queue", "list").out().lines().toList())
+    assertThat(broker.invoke("queue", "list").out().lines().toList())
         .satisfiesExactly(
             head -> assertThat(head).startsWith("NAME"),
             orders -> assertThat(orders).matches("orders +0 +0 +0 +0 +\\d"),
             dead -> assertThat(dead).matches("orders\\.dlq +0 +0 +0 +0 +0"));
-    assertThat(vez("queue", "delete", "orders", "--yes"))
+    assertThat(broker.invoke("queue", "delete", "orders", "--yes"))
         .isEqualTo(printed("Deleted queue \"orders\"\n"));
-    assertThat(vez("queue", "delete", "orders", "--yes"))
+    assertThat(broker.invoke("queue", "delete", "orders", "--yes"))
         .isEqualTo(failed("queue \"orders\" does not exist"));
-    assertThat(vez("publish", "orders", "hello"))
+    assertThat(broker.invoke("publish", "orders", "hello"))
         .isEqualTo(failed("queue \"orders\" does not exist"));
-    assertThat(vez("consume", "orders")).isEqualTo(failed("queue \"orders\" does not exist"));
+    assertThat(broker.invoke("consume", "orders"))
+        .isEqualTo(failed("queue \"orders\" does not exist"));
   }
 
   @Test
   void shouldSayWhatIsWrongWithAScript() {
-    Invocation run = vez("queue", "create", "orders", "--on-enqueue", "function on_enqueue(");
+    Invocation run =
+        broker.invoke("queue", "create", "orders", "--on-enqueue", "function on_enqueue(");
 
     assertThat(run.code()).isEqualTo(1);
     assertThat(run.err()).startsWith("Error: settings.on_enqueue: line 1: ");
-    assertThat(vez("queue", "list")).isEqualTo(printed("No queues found.\n"));
+    assertThat(broker.invoke("queue", "list")).isEqualTo(printed("No queues found.\n"));
   }
 
   /** A tenant with a long backlog must not hide the others. */
@@ -138,14 +129,14 @@ final class VezServerIT {
         end
         """;
 
-    assertThat(vez("queue", "set", "orders", "--on-enqueue", script, "--dry-run").out())
+    assertThat(broker.invoke("queue", "set", "orders", "--on-enqueue", script, "--dry-run").out())
         .contains("zenith")
         .endsWith("of 111 messages: 1 would change, 0 failed\n");
   }
 
   @Test
   void shouldRecognizeGroupsPerQueueAsBrokerSetting() {
-    assertThat(vez("config", "set", "groups.per_queue", "false"))
+    assertThat(broker.invoke("config", "set", "groups.per_queue", "false"))
         .isEqualTo(printed("Set \"groups.per_queue\" = \"false\"\n"));
   }
 
@@ -155,21 +146,20 @@ final class VezServerIT {
         "function on_enqueue(msg) return { fairness_key = fila.get(\"tenant\") or \"none\" } end";
     join(client.createQueue(NewQueue.named("orders").withOnEnqueue(script)));
     join(client.enqueue("orders", Map.of(), ByteString.EMPTY));
-    assertThat(vez("config", "get", "tenant")).isEqualTo(printed("tenant: (not set)\n"));
-    assertThat(vez("config", "list")).isEqualTo(printed("No config entries found.\n"));
+    assertThat(broker.invoke("config", "get", "tenant")).isEqualTo(printed("tenant: (not set)\n"));
+    assertThat(broker.invoke("config", "list")).isEqualTo(printed("No config entries found.\n"));
 
-    assertThat(vez("config", "set", "tenant", "acme"))
+    assertThat(broker.invoke("config", "set", "tenant", "acme"))
         .isEqualTo(
             new Invocation(
                 0,
                 "Set \"tenant\" = \"acme\"\n",
                 "Note: this key is not a broker setting; only scripts can read it\n"));
     join(client.enqueue("orders", Map.of(), ByteString.EMPTY));
-    stop();
-    start();
+    client = broker.start().client();
     join(client.enqueue("orders", Map.of(), ByteString.EMPTY));
 
-    assertThat(vez("config", "list")).isEqualTo(printed("KEY     VALUE\ntenant  acme\n"));
+    assertThat(broker.invoke("config", "list")).isEqualTo(printed("KEY     VALUE\ntenant  acme\n"));
     assertThat(join(client.queueStats("orders")).getPerKeyStatsList())
         .extracting(tenant -> tenant.getKey() + "=" + tenant.getPendingCount())
         .containsExactlyInAnyOrder("none=1", "acme=2");
@@ -189,7 +179,7 @@ final class VezServerIT {
     "idempotancy.window_ms, 5000, idempotency.window_ms",
   })
   void shouldRejectMisspeltSettings(String key, String value, String meant) {
-    assertThat(vez("config", "set", key, value))
+    assertThat(broker.invoke("config", "set", key, value))
         .isEqualTo(failed("key: unknown setting; did you mean \"" + meant + "\"?"));
 
     assertThat(
@@ -209,7 +199,7 @@ final class VezServerIT {
     "idempotency.window_ms, 10000, ''",
   })
   void shouldSayWhenASettingHasNoEffect(String key, String value, String note) {
-    Invocation set = vez("config", "set", key, value);
+    Invocation set = broker.invoke("config", "set", key, value);
 
     assertThat(set.code()).isZero();
     assertThat(set.out()).isEqualTo("Set \"" + key + "\" = \"" + value + "\"\n");
@@ -221,7 +211,7 @@ final class VezServerIT {
   void shouldSayWhatDeletingADeadLetterQueueMeans() {
     join(client.createQueue(NewQueue.named("orders")));
 
-    Invocation deleted = vez("queue", "delete", "orders.dlq", "--yes");
+    Invocation deleted = broker.invoke("queue", "delete", "orders.dlq", "--yes");
 
     assertThat(deleted.out()).isEqualTo("Deleted queue \"orders.dlq\"\n");
     assertThat(deleted.err())
@@ -232,47 +222,50 @@ final class VezServerIT {
 
   @Test
   void shouldKeepOverridesApartFromDeclarations() {
-    vez("queue", "create", "jobs", "--tenant-concurrency", "8", "--timeout", "5m", "--paused");
-    vez("queue", "set", "jobs", "--tenant-concurrency", "3");
-    vez("tenant", "set", "jobs", "acme", "--weight", "5", "--rate", "30/m");
-    vez("queue", "resume", "jobs");
-    assertThat(vez("queue", "set", "jobs", "--timeout", "1s", "--dry-run").out())
+    broker.invoke(
+        "queue", "create", "jobs", "--tenant-concurrency", "8", "--timeout", "5m", "--paused");
+    broker.invoke("queue", "set", "jobs", "--tenant-concurrency", "3");
+    broker.invoke("tenant", "set", "jobs", "acme", "--weight", "5", "--rate", "30/m");
+    broker.invoke("queue", "resume", "jobs");
+    assertThat(broker.invoke("queue", "set", "jobs", "--timeout", "1s", "--dry-run").out())
         .containsPattern("\ntimeout +1s +5m +1s\n");
 
-    assertThat(vez("queue", "show", "jobs").out())
+    assertThat(broker.invoke("queue", "show", "jobs").out())
         .containsPattern("\ntimeout +5m +5m +-\n")
         .containsPattern("\ntenant-concurrency +3 +8 +3\n")
         .containsPattern("\npaused +false +true +false\n")
         .containsPattern("\nmax-attempts +20 +- +-\n");
-    assertThat(vez("tenant", "list", "jobs").out())
+    assertThat(broker.invoke("tenant", "list", "jobs").out())
         .containsPattern("\nacme +false +3 +0.5/s .* 5\n");
-    Invocation deployed = vez("queue", "create", "jobs", "--tenant-concurrency", "9");
+    Invocation deployed = broker.invoke("queue", "create", "jobs", "--tenant-concurrency", "9");
     assertThat(deployed.out()).startsWith("Replaced the declared settings");
     assertThat(deployed.err()).contains("hide the declared per_tenant.concurrency");
 
-    vez("queue", "reset", "jobs", "--tenant-concurrency");
-    assertThat(vez("tenant", "reset", "jobs", "acme", "--all").out()).contains("rate", "weight");
+    broker.invoke("queue", "reset", "jobs", "--tenant-concurrency");
+    assertThat(broker.invoke("tenant", "reset", "jobs", "acme", "--all").out())
+        .contains("rate", "weight");
 
-    assertThat(vez("tenant", "show", "jobs", "acme").out())
+    assertThat(broker.invoke("tenant", "show", "jobs", "acme").out())
         .containsPattern("\nconcurrency +9 +- +-\n");
-    assertThat(vez("tenant", "list", "jobs"))
+    assertThat(broker.invoke("tenant", "list", "jobs"))
         .isEqualTo(printed("No tenant has its own settings.\n"));
-    assertThat(vez("tenant", "list", "jbos")).isEqualTo(failed("queue \"jbos\" does not exist"));
+    assertThat(broker.invoke("tenant", "list", "jbos"))
+        .isEqualTo(failed("queue \"jbos\" does not exist"));
   }
 
   @Test
   void shouldShowTheTokensOfSharedLimits() {
     join(client.createQueue(NewQueue.named("orders")));
-    assertThat(vez("config", "set", "throttle.provider:slow", "1, 2.5").code()).isZero();
+    assertThat(broker.invoke("config", "set", "throttle.provider:slow", "1, 2.5").code()).isZero();
 
-    assertThat(vez("limit", "list"))
+    assertThat(broker.invoke("limit", "list"))
         .isEqualTo(
             printed(
                 """
                 LIMIT          PAUSED  CONCURRENCY  RATE  BURST  TOKENS
                 provider:slow   false            -   1/s    2.5     2.5
                 """));
-    assertThat(vez("config", "set", "throttle.provider:slow", "").code()).isZero();
+    assertThat(broker.invoke("config", "set", "throttle.provider:slow", "").code()).isZero();
     assertThat(join(client.queueStats("orders")).getPerThrottleStatsList()).isEmpty();
   }
 
@@ -285,8 +278,7 @@ final class VezServerIT {
     }
     List<String> received = new ArrayList<>(process("orders", 5));
 
-    stop();
-    start();
+    client = broker.start().client();
 
     assertThat(join(client.queueStats("orders")).getDepth()).isEqualTo(15);
     received.addAll(process("orders", 15));
@@ -324,10 +316,8 @@ final class VezServerIT {
   }
 
   @Test
-  void shouldGoByTheAttemptsThatAreConfigured(@TempDir Path other) {
-    stop();
-    server = VezServer.start(TestConfig.with(other, "queue.max_attempts=1"));
-    client = TestClient.of(new BrokerAddress("127.0.0.1", server.port()));
+  void shouldGoByTheAttemptsThatAreConfigured() {
+    client = brokers.start("queue.max_attempts=1").client();
     join(client.createQueue(NewQueue.named("orders")));
     join(client.enqueue("orders", Map.of(), ByteString.EMPTY));
 
@@ -346,7 +336,7 @@ final class VezServerIT {
             "orders", 1, message -> CompletableFuture.completedStage(received.add(message)));
     take(received);
 
-    server.close();
+    broker.server().close();
 
     assertThatThrownBy(() -> join(consumer.ended()))
         .cause()
@@ -356,74 +346,60 @@ final class VezServerIT {
 
   @Test
   void shouldNotStartTwiceOnOneFolder() {
-    assertThatThrownBy(() -> VezServer.start(TestConfig.in(folder)))
+    assertThatThrownBy(() -> brokers.at(broker.dataFolder()).start())
         .isInstanceOf(StartFailure.class)
         .hasMessage(
             "the data folder %s is in use by another server (process %d)",
-            folder.toAbsolutePath(), ProcessHandle.current().pid());
+            broker.dataFolder(), ProcessHandle.current().pid());
 
     assertThat(join(client.listQueues()).getQueuesList()).isEmpty();
   }
 
   @Test
-  void shouldSayThatThePortIsInUseAndLeaveTheFolderFree(@TempDir Path other) {
-    String address = "127.0.0.1:" + server.port();
+  void shouldSayThatThePortIsInUseAndLeaveTheFolderFree() {
+    String address = "127.0.0.1:" + broker.port();
+    Broker other = brokers.create();
 
-    assertThatThrownBy(() -> VezServer.start(TestConfig.in(other, address)))
+    assertThatThrownBy(() -> other.start("server.listen_addr=" + address))
         .isInstanceOf(StartFailure.class)
         .hasMessage("cannot listen on %s: the address is in use", address);
 
-    VezServer.start(TestConfig.in(other)).close();
+    brokers.at(other.dataFolder()).start();
   }
 
   /** Nothing listens at the peer's address. A node that tried to join first would retry forever. */
   @Test
-  void shouldSayThatThePortForNodesIsInUseBeforeItJoins(@TempDir Path other) throws IOException {
+  void shouldSayThatThePortForNodesIsInUseBeforeItJoins() throws IOException {
     try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
       String address = "127.0.0.1:" + taken.getLocalPort();
 
-      assertThatThrownBy(
-              () ->
-                  VezServer.start(
-                      TestConfig.with(
-                          other,
-                          "cluster.enabled=true",
-                          "cluster.node_id=2",
-                          "cluster.secret=" + GeneratedSecret.create(),
-                          "cluster.peers=127.0.0.1:1",
-                          "cluster.advertise_client_addr=127.0.0.1:5555",
-                          "cluster.bind_addr=" + address)))
+      assertThatThrownBy(() -> brokers.cluster(2).node(2).start("cluster.bind_addr=" + address))
           .isInstanceOf(StartFailure.class)
           .hasMessage("cannot listen for other nodes on %s: the address is in use", address);
     }
   }
 
   @Test
-  void shouldSayThatThereIsNoSuchHost(@TempDir Path other) {
-    assertThatThrownBy(() -> VezServer.start(TestConfig.in(other, "no-such-host.invalid:1")))
+  void shouldSayThatThereIsNoSuchHost() {
+    assertThatThrownBy(() -> brokers.start("server.listen_addr=no-such-host.invalid:1"))
         .isInstanceOf(StartFailure.class)
         .hasMessageContaining("no-such-host.invalid");
   }
 
   @Test
-  void shouldNotStartOnADamagedStore(@TempDir Path other) throws Exception {
-    VezServer.start(TestConfig.in(other)).close();
-    try (Stream<Path> files = Files.walk(other.resolve("groups"))) {
+  @ExpectErrors("DamagedStoreException")
+  void shouldNotStartOnADamagedStore() throws Exception {
+    broker.stop();
+    try (Stream<Path> files = Files.walk(broker.dataFolder().resolve("groups"))) {
       for (Path file :
           files.filter(each -> each.getFileName().toString().equals("CURRENT")).toList()) {
         Files.writeString(file, "nonsense");
       }
     }
 
-    assertThatThrownBy(() -> VezServer.start(TestConfig.in(other)))
+    assertThatThrownBy(broker::start)
         .isInstanceOf(StartFailure.class)
         .hasMessageContaining("group");
-  }
-
-  private Invocation vez(String... args) {
-    return Invocation.of(
-        Stream.concat(Stream.of("--addr", "http://127.0.0.1:" + server.port()), Stream.of(args))
-            .toArray(String[]::new));
   }
 
   private static Invocation printed(String out) {

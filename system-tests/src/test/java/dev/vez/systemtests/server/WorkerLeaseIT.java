@@ -18,10 +18,11 @@ import dev.vez.protos.vez.v1.Delivery;
 import dev.vez.protos.vez.v1.ReceiveRequest;
 import dev.vez.protos.vez.v1.SettleRequest;
 import dev.vez.protos.vez.v1.VezServiceGrpc;
+import dev.vez.systemtests.harness.Broker;
+import dev.vez.systemtests.harness.Brokers;
 import dev.vez.systemtests.harness.Elapse;
 import dev.vez.systemtests.harness.LinkProxy;
 import dev.vez.systemtests.harness.NewQueue;
-import dev.vez.systemtests.harness.SharedBroker;
 import dev.vez.systemtests.harness.TestClient;
 import io.grpc.ManagedChannel;
 import io.grpc.ManagedChannelBuilder;
@@ -37,14 +38,15 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** A worker keeps a message as long as it works on it, whatever happens to its lease. */
 @Timeout(120)
-@Tag("long")
-class WorkerLeaseIT extends SharedBroker {
+class WorkerLeaseIT {
 
   private static final Duration LEASE = Duration.ofSeconds(1);
 
@@ -59,20 +61,33 @@ class WorkerLeaseIT extends SharedBroker {
 
   private static final Duration FILA_JOB = Duration.ofMillis(20);
 
+  @RegisterExtension final Brokers brokers = new Brokers();
+
+  private final String queue = Brokers.newQueue();
+  private Broker broker;
+  private TestClient client;
+
+  @BeforeEach
+  void useSharedBroker() {
+    broker = brokers.shared();
+    client = broker.client();
+  }
+
   /** A proxy resets connections, and is then gone for longer than a lease. */
   @Test
+  @Tag("clients")
   void shouldRunAJobOnceAlthoughConnectionsBreak() {
-    createQueue("reset", 3);
-    send("reset", 1);
+    createQueue(3);
+    send(1);
     AtomicInteger runs = new AtomicInteger();
     CountDownLatch finished = new CountDownLatch(1);
     JobHandler job = jobUntil(finished, runs);
     int port = LoopbackPorts.free();
-    LinkProxy proxy = LinkProxy.open(port, broker.address().port());
+    LinkProxy proxy = LinkProxy.open(port, broker.port());
     try (TestClient one = TestClient.of(new BrokerAddress("127.0.0.1", port));
         TestClient other = TestClient.of(new BrokerAddress("127.0.0.1", port));
-        Consumer _ = one.subscribe("reset", ConsumeOptions.DEFAULT, job);
-        Consumer _ = other.subscribe("reset", ConsumeOptions.DEFAULT, job)) {
+        Consumer _ = one.subscribe(queue, ConsumeOptions.DEFAULT, job);
+        Consumer _ = other.subscribe(queue, ConsumeOptions.DEFAULT, job)) {
       Conditions.await(() -> runs.get() == 1);
       for (int i = 0; i < 4; i++) {
         proxy.breakConnections();
@@ -80,10 +95,10 @@ class WorkerLeaseIT extends SharedBroker {
       }
       proxy.close();
       Elapse.of(LEASE.multipliedBy(3));
-      proxy = LinkProxy.open(port, broker.address().port());
-      Conditions.await(() -> join(client.queueStats("reset")).getActiveConsumers() == 2);
+      proxy = LinkProxy.open(port, broker.port());
+      Conditions.await(() -> join(client.queueStats(queue)).getActiveConsumers() == 2);
       finished.countDown();
-      awaitDone("reset");
+      awaitDone();
     } finally {
       finished.countDown();
       proxy.close();
@@ -93,20 +108,23 @@ class WorkerLeaseIT extends SharedBroker {
 
   /** Like a suspended virtual machine. */
   @Test
+  @Tag("clients")
   void shouldRunJobsOnceAlthoughTheBrokerPauses() {
-    createQueue("paused", 3);
-    send("paused", 2);
+    broker = brokers.create().asProcess().start();
+    client = broker.client();
+    createQueue(3);
+    send(2);
     AtomicInteger runs = new AtomicInteger();
     CountDownLatch finished = new CountDownLatch(1);
     JobHandler job = jobUntil(finished, runs);
     ConsumeOptions options = ConsumeOptions.DEFAULT.withConcurrency(2);
-    try (Consumer _ = client.subscribe("paused", options, job);
-        Consumer _ = client.subscribe("paused", options, job)) {
+    try (Consumer _ = client.subscribe(queue, options, job);
+        Consumer _ = client.subscribe(queue, options, job)) {
       Conditions.await(() -> runs.get() == 2);
-      broker.pause(LEASE.multipliedBy(3));
+      broker.process().pause(LEASE.multipliedBy(3));
       Elapse.of(LEASE);
       finished.countDown();
-      awaitDone("paused");
+      awaitDone();
     } finally {
       finished.countDown();
     }
@@ -115,31 +133,33 @@ class WorkerLeaseIT extends SharedBroker {
 
   /** The second message waits in the client until its lease has expired. */
   @Test
+  @Tag("clients")
   void shouldFinishJobsOnceThatTakeLongerThanTheirLeases() {
-    createQueue("extended", 20);
-    send("extended", 2);
+    createQueue(20);
+    send(2);
     Queue<String> runs = new ConcurrentLinkedQueue<>();
     JobHandler job =
         delivery -> {
           runs.add(delivery.id() + " after attempts: " + delivery.attempts());
           Elapse.of(LONG_JOB);
         };
-    try (Consumer _ = client.subscribe("extended", ConsumeOptions.DEFAULT.withPrefetch(2), job)) {
-      awaitDone("extended");
+    try (Consumer _ = client.subscribe(queue, ConsumeOptions.DEFAULT.withPrefetch(2), job)) {
+      awaitDone();
     }
     assertThat(runs).hasSize(2);
   }
 
   /** Like a worker whose database restarts. */
   @Test
+  @Tag("clients")
   void shouldFinishJobsAfterAnOutage() {
-    createQueue("outage", 20);
-    send("outage", 20);
+    createQueue(20);
+    send(20);
     long endNanos = System.nanoTime() + OUTAGE.toNanos();
     Set<String> done = ConcurrentHashMap.newKeySet();
     try (Consumer _ =
         client.subscribe(
-            "outage",
+            queue,
             ConsumeOptions.DEFAULT,
             delivery -> {
               if (System.nanoTime() - endNanos < 0) {
@@ -147,7 +167,7 @@ class WorkerLeaseIT extends SharedBroker {
               }
               done.add(delivery.id());
             })) {
-      awaitDone("outage");
+      awaitDone();
     }
     assertThat(done).hasSize(20);
   }
@@ -156,57 +176,60 @@ class WorkerLeaseIT extends SharedBroker {
    * A client of {@code fila.v1} cannot extend the leases of messages that wait in its connection.
    */
   @Test
+  @Tag("clients")
   void shouldProcessEachMessageOnceInASlowWorkerOfFila() throws InterruptedException {
-    createQueue("fila", 20);
-    send("fila", FILA_JOBS);
+    createQueue(20);
+    send(FILA_JOBS);
     ManagedChannel channel =
-        ManagedChannelBuilder.forAddress(broker.address().host(), broker.address().port())
+        ManagedChannelBuilder.forAddress(broker.address().host(), broker.port())
             .usePlaintext()
             .build();
     try {
       var fila = FilaServiceGrpc.newBlockingStub(channel);
       Iterator<ConsumeResponse> messages =
-          fila.consume(ConsumeRequest.newBuilder().setQueue("fila").build());
+          fila.consume(ConsumeRequest.newBuilder().setQueue(queue).build());
       Set<String> processed = new HashSet<>();
       while (processed.size() < FILA_JOBS) {
         String id = messages.next().getMessage().getId();
         assertThat(processed.add(id)).as("%s is new", id).isTrue();
         Elapse.of(FILA_JOB);
-        var _ = fila.ack(AckRequest.newBuilder().setQueue("fila").setMessageId(id).build());
+        var _ = fila.ack(AckRequest.newBuilder().setQueue(queue).setMessageId(id).build());
       }
-      awaitDone("fila");
+      awaitDone();
     } finally {
       channel.shutdownNow().awaitTermination(5, TimeUnit.SECONDS);
     }
   }
 
   @Test
+  @Tag("ci")
   void shouldAcceptALateAckOfAMessageThatNobodyElseHas() {
-    createQueue("late", 20);
-    send("late", 1);
-    ByteString lease = receive("late").getFirst().getLeaseId();
-    Conditions.await(() -> join(client.queueStats("late")).getInFlight() == 0);
+    createQueue(20);
+    send(1);
+    ByteString lease = receive().getFirst().getLeaseId();
+    Conditions.await(() -> join(client.queueStats(queue)).getInFlight() == 0);
 
-    SettleRequest ack = SettleRequest.newBuilder().setQueue("late").addAcks(lease).build();
+    SettleRequest ack = SettleRequest.newBuilder().setQueue(queue).addAcks(lease).build();
     var _ = join(client.call(VezServiceGrpc.getSettleMessagesMethod(), ack));
 
-    awaitDone("late");
+    awaitDone();
   }
 
   @Test
+  @Tag("ci")
   void shouldDeadLetterAMessageThatIsNeverSettled() {
-    createQueue("unsettled", 2);
-    send("unsettled", 1);
+    createQueue(2);
+    send(1);
     AtomicInteger runs = new AtomicInteger();
     Conditions.await(
         () -> {
-          runs.addAndGet(receive("unsettled").size());
-          return depth("unsettled.dlq") == 1;
+          runs.addAndGet(receive().size());
+          return depth(queue + ".dlq") == 1;
         });
     assertThat(runs).hasValue(2);
   }
 
-  private List<Delivery> receive(String queue) {
+  private List<Delivery> receive() {
     ReceiveRequest request = ReceiveRequest.newBuilder().setQueue(queue).setWaitMs(2_000).build();
     return join(client.call(VezServiceGrpc.getReceiveMethod(), request)).getDeliveriesList();
   }
@@ -219,24 +242,24 @@ class WorkerLeaseIT extends SharedBroker {
     };
   }
 
-  private void createQueue(String name, int maxAttempts) {
-    var _ = join(client.createQueue(NewQueue.named(name).withVisibilityTimeout(LEASE)));
-    join(client.setConfig("queue." + name + ".max_attempts", Integer.toString(maxAttempts)));
+  private void createQueue(int maxAttempts) {
+    var _ = join(client.createQueue(NewQueue.named(queue).withVisibilityTimeout(LEASE)));
+    join(client.setConfig("queue." + queue + ".max_attempts", Integer.toString(maxAttempts)));
   }
 
-  private void send(String queue, int messages) {
+  private void send(int messages) {
     for (int i = 0; i < messages; i++) {
       var _ = join(client.enqueue(queue, Map.of(), ByteString.copyFromUtf8("job")));
     }
   }
 
   /** Waits until a queue is empty, and expects no dead letters. */
-  private void awaitDone(String queue) {
+  private void awaitDone() {
     Conditions.await(() -> depth(queue) == 0);
     assertThat(depth(queue + ".dlq")).isZero();
   }
 
-  private long depth(String queue) {
-    return join(client.queueStats(queue)).getDepth();
+  private long depth(String name) {
+    return join(client.queueStats(name)).getDepth();
   }
 }

@@ -3,12 +3,10 @@ package dev.vez.systemtests.telemetry;
 import static dev.vez.systemtests.server.Answers.join;
 
 import com.google.protobuf.ByteString;
-import dev.vez.app.server.TestConfig;
-import dev.vez.app.server.VezServer;
-import dev.vez.client.BrokerAddress;
 import dev.vez.ports.runtime.Conditions;
+import dev.vez.systemtests.harness.Broker;
+import dev.vez.systemtests.harness.Brokers;
 import dev.vez.systemtests.harness.NewQueue;
-import dev.vez.systemtests.harness.TestClient;
 import io.grpc.HandlerRegistry;
 import io.grpc.InsecureServerCredentials;
 import io.grpc.MethodDescriptor;
@@ -23,7 +21,6 @@ import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -32,7 +29,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Receives the metrics and traces of a complete server as an OpenTelemetry collector does. */
 @Timeout(180)
@@ -40,10 +37,11 @@ final class OtlpExportIT {
 
   private static final String COLLECTOR = "opentelemetry.proto.collector.";
 
+  @RegisterExtension final Brokers brokers = new Brokers();
+
   /** Method and content of each request. Protocol Buffers leave texts readable. */
   private final List<String> requests = new CopyOnWriteArrayList<>();
 
-  @SuppressWarnings("NullAway.Init") // before each test
   private Server collector;
 
   @BeforeEach
@@ -63,17 +61,14 @@ final class OtlpExportIT {
   }
 
   @Test
-  void shouldSendMetricsAndTracesToACollector(@TempDir Path folder) {
-    try (VezServer server =
-            VezServer.start(
-                TestConfig.with(
-                    folder,
-                    "telemetry.otlp_endpoint=http://127.0.0.1:" + collector.getPort(),
-                    "telemetry.service_name=broker-of-a-test"));
-        TestClient client = TestClient.of(new BrokerAddress("127.0.0.1", server.port()))) {
-      join(client.createQueue(NewQueue.named("orders")));
-      join(client.enqueue("orders", Map.of(), ByteString.EMPTY));
-    }
+  void shouldSendMetricsAndTracesToACollector() {
+    Broker broker =
+        brokers.start(
+            "telemetry.otlp_endpoint=http://127.0.0.1:" + collector.getPort(),
+            "telemetry.service_name=broker-of-a-test");
+    join(broker.client().createQueue(NewQueue.named("orders")));
+    join(broker.client().enqueue("orders", Map.of(), ByteString.EMPTY));
+    broker.stop();
     awaitRequest("metrics.v1.MetricsService/Export", "vez.messages.published", "orders");
     awaitRequest("trace.v1.TraceService/Export", "fila.v1.FilaService/Enqueue");
   }

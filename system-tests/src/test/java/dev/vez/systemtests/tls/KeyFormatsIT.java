@@ -3,21 +3,24 @@ package dev.vez.systemtests.tls;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.abort;
 
-import dev.vez.app.server.TestConfig;
-import dev.vez.app.server.VezServer;
 import dev.vez.cli.Invocation;
+import dev.vez.systemtests.harness.Broker;
+import dev.vez.systemtests.harness.Brokers;
 import java.io.IOException;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Private keys as OpenSSL writes them, in the broker and in the command line's client. */
-@Tag("long")
 @Timeout(120)
+@Tag("extended")
 final class KeyFormatsIT {
+
+  @RegisterExtension final Brokers brokers = new Brokers();
 
   @TempDir private Path folder;
 
@@ -35,23 +38,20 @@ final class KeyFormatsIT {
     openssl("pkey -in key.pem -traditional -aes128 -passout pass:secret -out encrypted.pem");
     Path certificate = folder.resolve("cert.pem");
 
-    try (VezServer server =
-        VezServer.start(
-            TestConfig.with(
-                folder.resolve("data"),
-                "tls.cert_file=" + certificate,
-                "tls.ca_file=" + certificate,
-                "tls.key_file=" + folder.resolve("key.pem")))) {
-      assertThat(listQueues(server, "key.pem"))
-          .isEqualTo(new Invocation(0, "No queues found.\n", ""));
-      assertThat(listQueues(server, "encrypted.pem").err())
-          .contains("encrypted.pem: it is encrypted");
-    }
+    Broker broker =
+        brokers.start(
+            "tls.cert_file=" + certificate,
+            "tls.ca_file=" + certificate,
+            "tls.key_file=" + folder.resolve("key.pem"));
+    assertThat(listQueues(broker, "key.pem"))
+        .isEqualTo(new Invocation(0, "No queues found.\n", ""));
+    assertThat(listQueues(broker, "encrypted.pem").err())
+        .contains("encrypted.pem: it is encrypted");
   }
 
-  private Invocation listQueues(VezServer server, String key) {
+  private Invocation listQueues(Broker broker, String key) {
     return Invocation.of(
-        "--addr=localhost:" + server.port(),
+        "--addr=localhost:" + broker.port(),
         "--ca=" + folder.resolve("cert.pem"),
         "--tls-cert=" + folder.resolve("cert.pem"),
         "--tls-key=" + folder.resolve(key),

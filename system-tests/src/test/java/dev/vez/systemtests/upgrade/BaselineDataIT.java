@@ -11,15 +11,13 @@ import dev.vez.client.Published;
 import dev.vez.client.VezClient;
 import dev.vez.domain.statemachine.MachineVersion;
 import dev.vez.systemtests.harness.Attempts;
-import dev.vez.systemtests.harness.BrokerProcess;
-import dev.vez.systemtests.harness.BrokerSpec;
+import dev.vez.systemtests.harness.Broker;
 import dev.vez.systemtests.harness.Drain;
 import dev.vez.systemtests.harness.Release;
 import dev.vez.systemtests.harness.TestClient;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -28,7 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 /**
  * Passes the data folders and backups of a standalone broker between the baseline and this build.
  */
-@Tag("long")
+@Tag("baseline")
 final class BaselineDataIT {
 
   private static final Duration LIMIT = Duration.ofMinutes(2);
@@ -40,52 +38,49 @@ final class BaselineDataIT {
 
   @Test
   void shouldReadTheDataAndBackupsOfTheBaselineAndRefuseALateDowngrade() {
-    try (BrokerProcess broker = start(BASELINE, "data")) {
+    try (Broker broker = start(BASELINE, "data")) {
       fill(broker);
       backUp(BASELINE, broker, "old-backup");
     }
-    try (BrokerProcess broker = start(CURRENT, "data");
+    try (Broker broker = start(CURRENT, "data");
         TestClient client = connect(broker)) {
       assertComplete(broker);
       QUEUES.forEach(queue -> UpgradeAssertions.assertNewFeaturesWork(client.vez(), queue));
       backUp(BASELINE, broker, "new-backup");
     }
 
-    BrokerSpec downgrade = spec(BASELINE, "data");
-    UpgradeAssertions.assertStartRefused(
-        downgrade.dataFolder(), () -> BrokerProcess.start(downgrade));
+    UpgradeAssertions.assertStartRefused(prepare(BASELINE, "data"));
     assertThatThrownBy(() -> restore(BASELINE, "new-backup", "refused"))
         .hasMessageContaining("with machine version " + MachineVersion.NEWEST);
 
     restore(CURRENT, "old-backup", "restored");
-    try (BrokerProcess broker = start(CURRENT, "restored")) {
+    try (Broker broker = start(CURRENT, "restored")) {
       assertComplete(broker);
     }
   }
 
   @Test
-  @Tag("soak")
   void shouldWriteDataAndBackupsForTheBaselineWhileTheUpgradeIsHeld() {
-    try (BrokerProcess broker = start(BASELINE, "data")) {
+    try (Broker broker = start(BASELINE, "data")) {
       CURRENT.run("config set upgrade.hold true --addr " + broker.address());
     }
-    try (BrokerProcess broker = start(CURRENT, "data");
+    try (Broker broker = start(CURRENT, "data");
         TestClient client = connect(broker)) {
       fill(broker);
       QUEUES.forEach(queue -> UpgradeAssertions.assertNewFeaturesRejected(client.vez(), queue));
-      assertThat(broker.output()).contains("is held: a rollback is possible");
+      assertThat(broker.process().output()).contains("is held: a rollback is possible");
       backUp(CURRENT, broker, "backup");
     }
 
     restore(BASELINE, "backup", "restored");
     for (String data : List.of("data", "restored")) {
-      try (BrokerProcess broker = start(BASELINE, data)) {
+      try (Broker broker = start(BASELINE, data)) {
         assertComplete(broker);
       }
     }
   }
 
-  private static void fill(BrokerProcess broker) {
+  private static void fill(Broker broker) {
     CURRENT.run("group create billing --queues billing --addr " + broker.address());
     try (TestClient connection = connect(broker)) {
       VezClient client = connection.vez();
@@ -103,7 +98,7 @@ final class BaselineDataIT {
   }
 
   /** Consumes what {@link #fill} has published. */
-  private static void assertComplete(BrokerProcess broker) {
+  private static void assertComplete(Broker broker) {
     try (TestClient connection = connect(broker)) {
       VezClient client = connection.vez();
       for (String queue : QUEUES) {
@@ -127,30 +122,26 @@ final class BaselineDataIT {
     return Message.of(queue, "once").idempotencyKey("once");
   }
 
-  private void backUp(Release commandLine, BrokerProcess broker, String backup) {
+  private void backUp(Release commandLine, Broker broker, String backup) {
     commandLine.run("backup create " + folder.resolve(backup) + " --addr " + broker.address());
   }
 
   private void restore(Release release, String backup, String data) {
-    release.run(
-        "backup restore "
-            + folder.resolve(backup)
-            + " --data-dir "
-            + spec(release, data).dataFolder());
+    release.run("backup restore " + folder.resolve(backup) + " --data-dir " + folder.resolve(data));
   }
 
-  private static TestClient connect(BrokerProcess broker) {
+  private static TestClient connect(Broker broker) {
     return TestClient.of(broker.address(), ClientOptions.DEFAULT.withTimeout(LIMIT));
   }
 
-  private BrokerProcess start(Release release, String data) {
-    return BrokerProcess.startServing(spec(release, data), LIMIT);
+  private Broker start(Release release, String data) {
+    return prepare(release, data).start();
   }
 
-  private BrokerSpec spec(Release release, String data) {
-    return BrokerSpec.in(folder.resolve(data))
-        .withJvmFlags("-Xmx512m")
-        .withSettings(Map.of("groups.max", "1"))
-        .with(release);
+  private Broker prepare(Release release, String data) {
+    return Broker.at(folder.resolve(data))
+        .asProcess("-Xmx512m")
+        .with("groups.max=1")
+        .withRelease(release);
   }
 }

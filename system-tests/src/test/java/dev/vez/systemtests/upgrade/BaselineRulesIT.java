@@ -18,24 +18,16 @@ import org.junit.jupiter.api.io.TempDir;
  * changed without a new machine version, and the replicas of a cluster would diverge during an
  * upgrade.
  */
+@Tag("baseline")
 final class BaselineRulesIT {
+
+  private static final int RUNS = 500;
 
   @TempDir private Path folder;
 
   @Test
-  @Tag("long")
   void shouldApplyTheLogsOfTheBaselineByItsRules() throws IOException {
-    replay(6);
-  }
-
-  @Test
-  @Tag("soak")
-  void shouldApplyManyLogsOfTheBaselineByItsRules() throws IOException {
-    replay(500);
-  }
-
-  private void replay(int runs) throws IOException {
-    Release.BASELINE.runMain("dev.vez.simulation.mutant.RecordedLogs", folder + " " + runs);
+    Release.BASELINE.runMain("dev.vez.simulation.mutant.RecordedLogs", folder + " " + RUNS);
     long entries = 0;
     try (DirectoryStream<Path> logs = Files.newDirectoryStream(folder)) {
       for (Path log : logs) {
@@ -49,6 +41,6 @@ final class BaselineRulesIT {
         entries += recorded.size();
       }
     }
-    assertThat(entries).isGreaterThan(100L * runs);
+    assertThat(entries).isGreaterThan(100L * RUNS);
   }
 }

@@ -4,7 +4,6 @@ import static dev.vez.systemtests.harness.Release.BASELINE;
 import static dev.vez.systemtests.harness.Release.CURRENT;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.vez.cli.Invocation;
 import dev.vez.client.ClientOptions;
 import dev.vez.client.Message;
 import dev.vez.client.VezClient;
@@ -19,25 +18,22 @@ import dev.vez.protos.vez.v1.SetConfigRequest;
 import dev.vez.protos.vez.v1.TransferLeadershipRequest;
 import dev.vez.protos.vez.v1.VezAdminGrpc;
 import dev.vez.systemtests.harness.Attempts;
-import dev.vez.systemtests.harness.BrokerSpec;
-import dev.vez.systemtests.harness.ClusterMember;
+import dev.vez.systemtests.harness.Broker;
+import dev.vez.systemtests.harness.Brokers;
+import dev.vez.systemtests.harness.Cluster;
 import dev.vez.systemtests.harness.Elapse;
 import dev.vez.systemtests.harness.History;
 import dev.vez.systemtests.harness.JobWorkload;
 import dev.vez.systemtests.harness.RaftGroups;
 import dev.vez.systemtests.harness.Release;
-import dev.vez.systemtests.harness.TestCluster;
-import dev.vez.systemtests.harness.WorkFolder;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
-import java.util.Map;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /** Three nodes with three Raft groups, whose releases change while the {@link JobWorkload} runs. */
-final class MixedCluster implements AutoCloseable {
+final class MixedCluster {
 
   private static final Duration LIMIT = Duration.ofMinutes(3);
   private static final List<String> NAMED_GROUPS = List.of("jobs", "lanes");
@@ -46,53 +42,47 @@ final class MixedCluster implements AutoCloseable {
   private static final List<String> SPARE_QUEUES =
       List.of("spare", "app-jobs-spare", "app-lanes-spare");
 
-  private final TestCluster cluster;
+  private final Cluster cluster;
   private final RaftGroups groups;
   private final JobWorkload workload;
   private final VezClient client;
 
-  private MixedCluster(Path folder, String consensus) {
+  private MixedCluster(Brokers brokers, String consensus) {
     cluster =
-        new TestCluster(
-            BrokerSpec.in(folder)
-                .withJvmFlags("-Xmx320m", "-XX:+UseSerialGC")
-                .withSettings(
-                    Map.ofEntries(
-                        Map.entry("cluster.consensus", '"' + consensus + '"'),
-                        Map.entry("cluster.snapshot_log_bytes", "1048576"),
-                        Map.entry("groups.max", "2"),
-                        Map.entry("memory.store_bytes", "67108864"),
-                        Map.entry("memory.message_cache_bytes", "8388608"),
-                        Map.entry("memory.request_bytes", "16777216"))));
+        brokers
+            .cluster(Cluster.VOTERS)
+            .asProcesses("-Xmx320m", "-XX:+UseSerialGC")
+            .withFaultyNetwork()
+            .with(
+                "cluster.consensus=" + consensus,
+                "cluster.snapshot_log_bytes=1048576",
+                "groups.max=2",
+                "memory.store_bytes=67108864",
+                "memory.message_cache_bytes=8388608",
+                "memory.request_bytes=16777216");
     groups = new RaftGroups(cluster);
     workload = new JobWorkload(new History(), cluster.network().stableAddresses(), "app");
     client =
         VezClient.of(cluster.network().stableAddresses(), ClientOptions.DEFAULT.withTimeout(LIMIT));
+    brokers.closeLater(workload);
+    brokers.closeLater(client);
   }
 
   /**
    * Starts the baseline on all nodes, and runs the steps under load. Fails if a job is lost or
    * duplicated, or the application sees an error.
    */
-  static void run(String name, String consensus, Consumer<MixedCluster> steps) {
-    try (WorkFolder folder = WorkFolder.named(name + "-" + consensus);
-        MixedCluster mixed = new MixedCluster(folder.path(), consensus)) {
-      mixed.start();
-      var verdict =
-          mixed.workload.check(
-              folder.path().resolve("history.txt"), () -> mixed.runUnderLoad(steps));
-      System.out.println(name + " with " + consensus + ": " + verdict.summary());
-      folder.passed();
-    }
+  static void run(Brokers brokers, String consensus, Consumer<MixedCluster> steps) {
+    MixedCluster mixed = new MixedCluster(brokers, consensus);
+    mixed.start();
+    var verdict =
+        mixed.workload.check(
+            brokers.folder().resolve("history.txt"), () -> mixed.runUnderLoad(steps));
+    System.out.println(consensus + ": " + verdict.summary());
   }
 
   private void start() {
-    for (ClusterMember member : cluster.members()) {
-      member.install(BASELINE);
-      member.start();
-    }
-    cluster.members().forEach(member -> member.awaitServing(LIMIT));
-    cluster.awaitWhole(LIMIT);
+    cluster.each(node -> node.withRelease(BASELINE)).start();
     NAMED_GROUPS.forEach(name -> groups.create(name, "app-" + name + "*"));
     groups.awaitWhole();
     SPARE_QUEUES.forEach(client::declareQueue);
@@ -102,27 +92,27 @@ final class MixedCluster implements AutoCloseable {
     workload.start();
     workload.awaitProgress();
     steps.accept(this);
-    workload.drain(cluster.member(1).process().address());
-    cluster.awaitAgreement(LIMIT);
+    workload.drain(cluster.node(1).address());
+    cluster.awaitAgreement();
     groups.awaitAgreement();
   }
 
   /** Restarts nodes with a release, one at a time. */
   void install(Release release, int... nodes) {
     for (int node : nodes) {
-      cluster.member(node).stop(LIMIT);
+      cluster.node(node).stop();
       rejoin(node, release);
     }
   }
 
   /** Restarts a node after the logs of all groups have been truncated beyond its last entry. */
   void installAndCopySnapshots(Release release, int node) {
-    ClusterMember member = cluster.member(node);
+    Broker member = cluster.node(node);
     Attempts.until(
         "node " + node + " to install a snapshot of each group",
         LIMIT,
         () -> {
-          member.stop(LIMIT);
+          member.stop();
           // The leader keeps its log for a node that has just stopped.
           Elapse.of(Duration.ofMillis(SnapshotSchedule.FOLLOWER_LOST_MILLIS));
           for (int i = 0; i < 20; i++) {
@@ -147,32 +137,20 @@ final class MixedCluster implements AutoCloseable {
 
   /** Tries to roll a node back, and then starts it with the current release again. */
   void assertDowngradeRefused(int node) {
-    ClusterMember member = cluster.member(node);
-    member.stop(LIMIT);
-    member.install(BASELINE);
-    UpgradeAssertions.assertStartRefused(member.dataFolder(), member::start);
+    Broker member = cluster.node(node);
+    member.stop();
+    UpgradeAssertions.assertStartRefused(member.withRelease(BASELINE));
     rejoin(node, CURRENT);
   }
 
   private void rejoin(int node, Release release) {
-    ClusterMember member = cluster.member(node);
-    member.install(release);
-    member.start();
-    member.awaitServing(LIMIT);
+    cluster.node(node).withRelease(release).start();
     awaitInSync();
   }
 
   /** Waits as an operator does. The command fails if the digests of two replicas differ. */
   private void awaitInSync() {
-    Invocation status =
-        Invocation.of(
-            "cluster",
-            "status",
-            "--wait-in-sync",
-            "180",
-            "--addr",
-            cluster.member(1).process().address().toString());
-    assertThat(status.code()).as(status.out() + status.err()).isZero();
+    cluster.node(1).vez("cluster status --wait-in-sync 180");
     workload.awaitProgress();
   }
 
@@ -210,7 +188,7 @@ final class MixedCluster implements AutoCloseable {
 
   void awaitNewFeatures() {
     List<Integer> raised =
-        Collections.nCopies(TestCluster.NODES * SPARE_QUEUES.size(), MachineVersion.NEWEST);
+        Collections.nCopies(Cluster.VOTERS * SPARE_QUEUES.size(), MachineVersion.NEWEST);
     Attempts.until("the new machine version", LIMIT, () -> machineVersions().equals(raised));
     SPARE_QUEUES.forEach(queue -> UpgradeAssertions.assertNewFeaturesWork(client, queue));
   }
@@ -229,13 +207,5 @@ final class MixedCluster implements AutoCloseable {
                 .call(ClusterAdminGrpc.getGetStatusMethod(), GetStatusRequest.getDefaultInstance())
                 .getGroup()),
         groups.list().stream().map(GroupInfo::getRaft));
-  }
-
-  @Override
-  public void close() {
-    try (cluster;
-        workload) {
-      client.close();
-    }
   }
 }

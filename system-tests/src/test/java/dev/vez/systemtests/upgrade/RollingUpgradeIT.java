@@ -3,23 +3,24 @@ package dev.vez.systemtests.upgrade;
 import static dev.vez.systemtests.harness.Release.BASELINE;
 import static dev.vez.systemtests.harness.Release.CURRENT;
 
-import dev.vez.ports.runtime.Rotation;
-import java.util.List;
+import dev.vez.systemtests.harness.Brokers;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Follows {@code docs/operations/upgrade.md} from the baseline to this build, under load. */
-@Tag("cluster")
+@Tag("baseline")
 final class RollingUpgradeIT {
 
-  @Test
-  @Tag("long")
-  void shouldUpgradeNodeByNode() {
+  @RegisterExtension final Brokers brokers = new Brokers();
+
+  @ParameterizedTest
+  @ValueSource(strings = {"jraft", "ratis"})
+  void shouldUpgradeNodeByNode(String consensus) {
     MixedCluster.run(
-        "upgrade",
-        Rotation.choose(List.of("jraft", "ratis")),
+        brokers,
+        consensus,
         cluster -> {
           cluster.install(CURRENT, 1); // The other nodes now lead all groups.
           cluster.assertNewFeaturesRejected();
@@ -35,10 +36,9 @@ final class RollingUpgradeIT {
 
   @ParameterizedTest
   @ValueSource(strings = {"jraft", "ratis"})
-  @Tag("soak")
   void shouldRollBackUntilTheUpgradeIsFinalized(String consensus) {
     MixedCluster.run(
-        "rollback",
+        brokers,
         consensus,
         cluster -> {
           cluster.hold(true);

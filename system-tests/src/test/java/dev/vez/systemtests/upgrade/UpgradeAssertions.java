@@ -7,6 +7,7 @@ import dev.vez.client.Message;
 import dev.vez.client.VezClient;
 import dev.vez.client.VezException;
 import dev.vez.domain.statemachine.MachineVersion;
+import dev.vez.systemtests.harness.Broker;
 import dev.vez.systemtests.harness.BrokerProcess;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -17,13 +18,10 @@ import java.time.Instant;
 import java.time.LocalTime;
 import java.time.ZoneOffset;
 import java.util.List;
-import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /** What must hold before and after the machine version is raised. */
 final class UpgradeAssertions {
-
-  private static final Duration LIMIT = Duration.ofMinutes(2);
 
   private UpgradeAssertions() {}
 
@@ -49,14 +47,13 @@ final class UpgradeAssertions {
   }
 
   /** Checks that a broker exits because of its version, without touching any file. */
-  static void assertStartRefused(Path dataFolder, Supplier<BrokerProcess> start) {
-    List<String> before = filesIn(dataFolder);
-    try (BrokerProcess refused = start.get()) {
-      assertThat(refused.awaitExit(LIMIT)).isOne();
-      assertThat(refused.output())
-          .contains("with machine version " + MachineVersion.NEWEST, "[machine version 1]");
-    }
-    assertThat(filesIn(dataFolder)).isEqualTo(before);
+  static void assertStartRefused(Broker broker) {
+    List<String> before = filesIn(broker.dataFolder());
+    BrokerProcess refused = broker.launch().process();
+    assertThat(refused.awaitExit()).isOne();
+    assertThat(refused.output())
+        .contains("with machine version " + MachineVersion.NEWEST, "[machine version 1]");
+    assertThat(filesIn(broker.dataFolder())).isEqualTo(before);
   }
 
   private static List<String> filesIn(Path folder) {

@@ -43,6 +43,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class PublishTest {
@@ -182,6 +183,7 @@ class PublishTest {
   }
 
   @Test
+  @Tag("ci")
   void shouldReadNoMoreThanAClientReadsAnswersOf() throws Exception {
     String[] many = IntStream.range(0, 100).mapToObj(Integer::toString).toArray(String[]::new);
     Publisher publisher = new Publisher(channel);

@@ -268,7 +268,8 @@ class WireBudgetsTest {
             .setPayload(ByteString.copyFrom(new byte[3_000_000]))
             .build();
 
-    for (int i = 0; i < 20; i++) {
+    // Either kind of call alone adds up to more than the 16 MiB of a client.
+    for (int i = 0; i < 7; i++) {
       assertThat(client.enqueue(large).getMessageId()).isNotEmpty();
       assertThat(client.withCompression("gzip").enqueue(large).getMessageId()).isNotEmpty();
     }

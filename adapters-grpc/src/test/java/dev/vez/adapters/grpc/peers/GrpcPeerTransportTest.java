@@ -5,12 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.vez.adapters.grpc.TestServer;
 import dev.vez.adapters.grpc.server.NodeServer;
 import dev.vez.domain.message.Bytes;
-import dev.vez.ports.peers.FreePorts;
 import dev.vez.ports.peers.PeerResponse;
 import dev.vez.ports.peers.PeerService;
 import dev.vez.ports.peers.PeerTransport;
 import dev.vez.ports.peers.PeerTransport.Lane;
 import dev.vez.ports.peers.PeerTransportContract;
+import dev.vez.ports.peers.ReservedPorts;
 import dev.vez.ports.peers.TestNodeTls;
 import io.grpc.Context;
 import io.grpc.Grpc;
@@ -263,7 +263,7 @@ class GrpcPeerTransportTest extends PeerTransportContract {
 
   @Override
   protected String deadAddress() {
-    return "127.0.0.1:" + FreePorts.free();
+    return "127.0.0.1:" + ReservedPorts.reserve();
   }
 
   @Override

@@ -127,11 +127,6 @@ public final class ConsensusGroupClient {
                         .isPresent());
   }
 
-  /** The newest machine version that this node supports. */
-  public int newestMachineVersionHere() {
-    return host.newestMachineVersion();
-  }
-
   /** State of a node's replica. Empty if the replica is not open or the node does not answer. */
   public CompletionStage<Optional<ReplicaState>> replica(long node) {
     return state(node).thenApply(state -> state.flatMap(NodeState::replica));
