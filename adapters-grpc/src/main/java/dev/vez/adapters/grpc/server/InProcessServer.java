@@ -32,6 +32,7 @@ import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReadWriteLock;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
 import org.jspecify.annotations.Nullable;
@@ -85,7 +86,12 @@ final class InProcessServer implements AutoCloseable {
     builder.intercept(new Client());
     builder.fallbackHandlerRegistry(new AuthenticationMethods());
     this.server = builder.build();
-    this.channel = InProcessChannelBuilder.forName(name).directExecutor().build();
+    // A timeout of 30 days or more disables the idle mode, in which the channel disconnects.
+    this.channel =
+        InProcessChannelBuilder.forName(name)
+            .directExecutor()
+            .idleTimeout(30, TimeUnit.DAYS)
+            .build();
   }
 
   /** Whether a method only authenticates its caller. No other server has such methods. */
@@ -99,6 +105,8 @@ final class InProcessServer implements AutoCloseable {
     } catch (IOException impossible) {
       throw new UncheckedIOException(impossible); // It opens no port.
     }
+    // Connects now, because a call that has to wait for the connection starts without the lock.
+    var _ = channel.getState(true);
   }
 
   /**

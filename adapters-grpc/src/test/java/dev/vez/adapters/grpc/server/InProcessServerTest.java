@@ -14,11 +14,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 
 final class InProcessServerTest {
 
   /** The window is a few instructions wide, so the test tries many times. */
   @Test
+  @Timeout(180)
   @SuppressWarnings("NullAway") // A server without services needs no collaborators.
   void shouldRejectCallsThatStartWhileItCloses() {
     for (int round = 0; round < 200; round++) {
