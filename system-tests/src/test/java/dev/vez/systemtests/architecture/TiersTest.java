@@ -49,12 +49,12 @@ final class TiersTest {
     }
   }
 
-  /** A test with another tag would never run. */
+  /** A test with an unknown tag would never run. */
   @Test
   void shouldUseOnlyTagsThatSelectATier() {
     List<String> known = new ArrayList<>(PARTS);
     known.addAll(List.of("verify", "ci", "baseline"));
-    known.remove("fuzz"); // It runs Jazzer instead of tests.
+    known.remove("fuzz"); // This part runs Jazzer, not JUnit tests.
 
     assertThat(SOURCES).allSatisfy(source -> assertThat(source.tiers()).isSubsetOf(known));
     assertThat(SOURCES)
@@ -71,7 +71,7 @@ final class TiersTest {
                             : known.stream().filter(tier -> !tier.equals("packages")).toList()));
   }
 
-  /** Tags add up, so a slow method would also run in the tier of its class. */
+  /** A method inherits the tags of its class, so tagging both would run it in two tiers. */
   @Test
   void shouldTagEitherAClassOrItsMethods() {
     assertThat(SOURCES)
@@ -87,7 +87,7 @@ final class TiersTest {
         .contains(PARTS.stream().map(part -> "`" + part + "`").toList());
   }
 
-  /** Each row of the page has a promise, its tests, and where they run. */
+  /** The tables in how-we-know.md must list existing test classes, and tiers that run them. */
   @Test
   void shouldDocumentWhereEachPromiseIsTested() {
     List<String> rows =

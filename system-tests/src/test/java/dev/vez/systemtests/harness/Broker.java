@@ -121,7 +121,7 @@ public final class Broker implements AutoCloseable {
     return this;
   }
 
-  /** Replaces the further options of {@code vez server}. Only for a process. */
+  /** Sets additional arguments of {@code vez server}. Only for a process. */
   public Broker withOptions(String... arguments) {
     options = List.of(arguments);
     return this;
@@ -150,7 +150,7 @@ public final class Broker implements AutoCloseable {
   }
 
   /** Makes this broker a node of a cluster. */
-  void enrol(int id) {
+  void configureAsNode(int id) {
     node = id;
     consensusPort = LoopbackPorts.free();
     with(
@@ -240,16 +240,16 @@ public final class Broker implements AutoCloseable {
       running.terminate();
       running.awaitExit();
     }
-    release();
+    cleanUp();
   }
 
   /** Kills the process with SIGKILL, and waits until it has exited. */
   public void kill() {
     process().kill();
-    release();
+    cleanUp();
   }
 
-  private void release() {
+  private void cleanUp() {
     CompletableFuture<VezServer> running = server;
     server = null;
     try {
@@ -290,7 +290,7 @@ public final class Broker implements AutoCloseable {
     if (process != null) {
       process.kill();
     }
-    release();
+    cleanUp();
     if (disk != null) {
       disk.close();
     }

@@ -37,7 +37,7 @@ public final class Cluster {
     String secret = GeneratedSecret.create();
     for (int id = 1; id <= size; id++) {
       Broker node = owner.closeLater(new Broker(folder.resolve("node-" + id), folder));
-      node.enrol(id);
+      node.configureAsNode(id);
       node.with("cluster.secret=" + secret);
       nodes.add(node);
     }
@@ -135,9 +135,9 @@ public final class Cluster {
   /** Returns the ID of the leader according to the first node that knows one, or else 0. */
   public int leader() {
     for (Broker node : nodes) {
-      long leader = statusAt(node).map(each -> each.getGroup().getLeaderNodeId()).orElse(0L);
+      int leader = statusAt(node).map(Cluster::leaderIn).orElse(0);
       if (leader != 0) {
-        return Math.toIntExact(leader);
+        return leader;
       }
     }
     return 0;
@@ -176,10 +176,7 @@ public final class Cluster {
    */
   public void awaitAgreement() {
     for (Broker node : nodes) {
-      awaitStatus(
-          node,
-          "the replicas to agree",
-          status -> agree(status.getGroup().getReplicasList(), nodes.size()));
+      awaitStatus(node, "the replicas to agree", this::replicasAgree);
     }
   }
 
@@ -187,11 +184,11 @@ public final class Cluster {
   public boolean isInSync() {
     return nodes.stream()
         .allMatch(
-            node ->
-                statusAt(node)
-                    .filter(this::isWhole)
-                    .filter(status -> agree(status.getGroup().getReplicasList(), nodes.size()))
-                    .isPresent());
+            node -> statusAt(node).filter(this::isWhole).filter(this::replicasAgree).isPresent());
+  }
+
+  private boolean replicasAgree(GetStatusResponse status) {
+    return agree(status.getGroup().getReplicasList(), nodes.size());
   }
 
   /** Whether this many replicas are at the same index. Fails if their states differ there. */
