@@ -193,7 +193,7 @@ final class JraftConsensusGroup implements ConsensusGroup {
       return CompletableFuture.completedFuture(
           new ChangeResult.Failed("node " + nodeId + " is not a voter"));
     }
-    CompletableFuture<Long> next = current.nextLeader();
+    CompletableFuture<Long> next = current.successor();
     Status status = node.transferLeadershipTo(target);
     if (!status.isOk()) {
       return CompletableFuture.completedFuture(MembershipChanges.result(status));

@@ -61,14 +61,17 @@ final class JraftStateMachine extends StateMachineAdapter {
   private final SnapshotSchedule schedule;
   private final Host host;
   private final AtomicReference<@Nullable Throwable> failure = new AtomicReference<>();
-  private final AtomicReference<@Nullable CompletableFuture<Long>> leaderWatch =
-      new AtomicReference<>();
+  private final AtomicReference<CompletableFuture<Long>> successor =
+      new AtomicReference<>(new CompletableFuture<>());
   private final AtomicReference<@Nullable CompletableFuture<AppliedPosition>> awaited =
       new AtomicReference<>();
   private volatile boolean closed;
   private volatile @Nullable Thread thread;
   private boolean failureTold;
   private long leadsInTerm;
+
+  /** The successor of the leadership that ended last. */
+  private CompletableFuture<Long> nextLeader = new CompletableFuture<>();
 
   /** Index of the last entry that the listener has received or that its store already had. */
   private long sent;
@@ -100,14 +103,12 @@ final class JraftStateMachine extends StateMachineAdapter {
     return caller == thread;
   }
 
-  /** Completes with the node ID of the next leader, which may be this node. */
-  CompletableFuture<Long> nextLeader() {
-    CompletableFuture<Long> watch = new CompletableFuture<>();
-    CompletableFuture<Long> earlier = leaderWatch.getAndSet(watch);
-    if (earlier != null) {
-      earlier.complete(0L);
-    }
-    return watch;
+  /**
+   * Completes with the node ID of the first leader after this node's leadership ends, which may be
+   * this node again.
+   */
+  CompletableFuture<Long> successor() {
+    return successor.get();
   }
 
   @Override
@@ -166,13 +167,14 @@ final class JraftStateMachine extends StateMachineAdapter {
           leadsInTerm = term;
           listener.onLeaderKnown(nodeId);
           listener.onLeaderReady(term);
-          tellWatch(nodeId);
+          nextLeader.complete(nodeId);
         });
   }
 
   @Override
   public void onLeaderStop(Status status) {
     host.leadershipLost();
+    nextLeader = successor.getAndSet(new CompletableFuture<>());
     report(
         () -> {
           long term = leadsInTerm;
@@ -190,7 +192,7 @@ final class JraftStateMachine extends StateMachineAdapter {
         () -> {
           long leader = context.getLeaderId().getIdx();
           listener.onLeaderKnown(leader);
-          tellWatch(leader);
+          nextLeader.complete(leader);
         });
   }
 
@@ -334,13 +336,6 @@ final class JraftStateMachine extends StateMachineAdapter {
   private boolean await(CompletableFuture<AppliedPosition> future) {
     awaited.set(future);
     return !closed;
-  }
-
-  private void tellWatch(long leader) {
-    CompletableFuture<Long> watch = leaderWatch.getAndSet(null);
-    if (watch != null) {
-      watch.complete(leader);
-    }
   }
 
   private static void settle(

@@ -27,6 +27,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CountDownLatch;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
@@ -89,6 +91,19 @@ class JraftJoinIT {
         .isEqualTo(new ChangeResult.Done());
     Conditions.await(() -> listener1.leaderTerm() > secondTerm);
     Conditions.await(() -> listener2.lostTerm() == secondTerm);
+  }
+
+  @Test
+  void shouldTransferLeadershipWhileItsOwnElectionIsStillBeingReported() {
+    change(new AddVoter(nodes.voter(2)));
+    CompletableFuture<CompletionStage<ChangeResult>> back = new CompletableFuture<>();
+    listener2.onLeader(() -> back.complete(joining.transferLeadership(1)));
+
+    assertThat(founder.transferLeadership(2).toCompletableFuture().join())
+        .isEqualTo(new ChangeResult.Done());
+    assertThat(back.thenCompose(result -> result))
+        .succeedsWithin(Duration.ofMinutes(1))
+        .isEqualTo(new ChangeResult.Done());
   }
 
   @Test
