@@ -63,7 +63,7 @@ final class CompletionCommandTest {
           .redirectErrorStream(true)
           .start();
     } catch (IOException noBash) {
-      return abort("there is no bash: " + noBash);
+      return abort("requires bash: " + noBash);
     }
   }
 }

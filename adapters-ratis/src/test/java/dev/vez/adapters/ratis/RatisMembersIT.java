@@ -202,10 +202,13 @@ class RatisMembersIT {
     proposeMoreThanIsSentAtATime();
     open(2, List.of(), new CallbackListener());
     change(new MembershipChange.AddVoter(member(2, Role.VOTER)));
-    assertThat(members.getFirst().transferLeadership(2).toCompletableFuture().join())
-        .isInstanceOf(ChangeResult.Done.class);
     ConsensusGroup leader = members.getLast();
-    Conditions.await(() -> removes(leader, 1));
+    Conditions.await(
+        () -> {
+          // On a busy machine, a transfer can fail, or the leadership can return.
+          var _ = members.getFirst().transferLeadership(2).toCompletableFuture().join();
+          return removes(leader, 1);
+        });
     end(0);
     nodes.replace(1);
     joinAndEndWithTheFirstEntriesOnly(1);

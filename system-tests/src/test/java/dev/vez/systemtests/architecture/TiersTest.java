@@ -71,6 +71,16 @@ final class TiersTest {
                             : known.stream().filter(tier -> !tier.equals("packages")).toList()));
   }
 
+  /** Surefire and Failsafe would never run a class with another name. */
+  @Test
+  void shouldNameEveryTestClassSoThatItRuns() {
+    assertThat(SOURCES)
+        .filteredOn(source -> !find(TEST_METHOD, source.text()).isEmpty())
+        .filteredOn(source -> !source.text().contains("abstract class " + source.name()))
+        .isNotEmpty()
+        .allMatch(source -> source.name().matches(".+(Test|Properties|IT)"));
+  }
+
   /** A method inherits the tags of its class, so tagging both would run it in two tiers. */
   @Test
   void shouldTagEitherAClassOrItsMethods() {

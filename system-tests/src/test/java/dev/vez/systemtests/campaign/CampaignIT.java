@@ -14,7 +14,7 @@ import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
@@ -68,17 +68,31 @@ class CampaignIT {
   }
 
   @ParameterizedTest
-  @CsvSource({"JAVA,false", "FILA,false", "JAVA,true", "FILA,true"})
+  @EnumSource
   @Tag("campaigns-jraft")
-  void shouldSurviveEveryFaultWithJraft(Clients clients, boolean hasGroups) {
-    injectEveryFault("jraft", clients, hasGroups);
+  void shouldSurviveEveryFaultWithJraft(Clients clients) {
+    injectEveryFault("jraft", clients, /* hasGroups= */ false);
   }
 
   @ParameterizedTest
-  @CsvSource({"JAVA,false", "FILA,false", "JAVA,true", "FILA,true"})
+  @EnumSource
   @Tag("campaigns-ratis")
-  void shouldSurviveEveryFaultWithRatis(Clients clients, boolean hasGroups) {
-    injectEveryFault("ratis", clients, hasGroups);
+  void shouldSurviveEveryFaultWithRatis(Clients clients) {
+    injectEveryFault("ratis", clients, /* hasGroups= */ false);
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  @Tag("groups-jraft")
+  void shouldSurviveEveryFaultWithJraftAndGroups(Clients clients) {
+    injectEveryFault("jraft", clients, /* hasGroups= */ true);
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  @Tag("groups-ratis")
+  void shouldSurviveEveryFaultWithRatisAndGroups(Clients clients) {
+    injectEveryFault("ratis", clients, /* hasGroups= */ true);
   }
 
   private static void runUntilJudged(Campaign campaign, Clients clients, int faults) {

@@ -40,10 +40,10 @@ import org.junit.jupiter.params.provider.EnumSource;
  * and it works again once the broker behaves.
  *
  * <p>Each fault of a subscription has a queue of its own, so that all run at once. Meanwhile, the
- * faults of the other calls run one after the other. {@code -Dvez.seed=N} repeats a random run.
+ * faults of the other calls run one after the other. That keeps a core busy, so only one client is
+ * fuzzed at a time. {@code -Dvez.seed=N} repeats a random run.
  */
 @Timeout(600)
-@Execution(ExecutionMode.CONCURRENT)
 final class FuzzedBrokerIT {
 
   private static final int CONCURRENCY = 2;
@@ -120,6 +120,7 @@ final class FuzzedBrokerIT {
   }
 
   @Tag("ci")
+  @Execution(ExecutionMode.CONCURRENT)
   @ParameterizedTest
   @EnumSource
   void shouldReadTheRetryAfterHeaderAsAMinimumInEveryVerdict(Language language) throws Exception {

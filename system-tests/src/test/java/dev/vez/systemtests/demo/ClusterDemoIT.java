@@ -72,8 +72,8 @@ final class ClusterDemoIT {
       }
 
       Invocation run = running.join();
-      assertThat(run.out()).endsWith("Accepted messages that were lost: 1\n");
       assertThat(run.err()).isEqualTo("Error: accepted messages were lost\n");
+      assertThat(run.out()).endsWith("Accepted messages that were lost: 1\n");
       assertThat(run.code()).isOne();
     }
   }

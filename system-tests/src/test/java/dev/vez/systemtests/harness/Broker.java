@@ -85,6 +85,9 @@ public final class Broker implements AutoCloseable {
   public Broker with(String... more) {
     for (String setting : more) {
       String[] parts = setting.split("=", 2);
+      if (parts.length < 2) {
+        throw new IllegalArgumentException("Expected key=value, but got: " + setting);
+      }
       settings.put(parts[0], parts[1]);
     }
     return this;
@@ -194,6 +197,9 @@ public final class Broker implements AutoCloseable {
       network.attach(node, port, consensusPort);
     }
     if (jvmFlags == null) {
+      if (!options.isEmpty() || !environment.isEmpty() || release != Release.CURRENT) {
+        throw new IllegalStateException("Options, variables and releases need asProcess()");
+      }
       Config config = TestConfig.with(dataFolder, settingsArray());
       server =
           CompletableFuture.supplyAsync(
