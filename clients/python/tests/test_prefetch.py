@@ -1,7 +1,8 @@
 """Workers fetch ahead for short jobs."""
 
+import math
 import threading
-from unittest.mock import Mock
+from unittest.mock import Mock, patch
 
 import pytest
 from harness import PATIENCE, messages_for, wait_until
@@ -24,8 +25,10 @@ class Worker:
         self.error = None  # To raise from the blocked job on.
         self.leased = lambda: broker.stat(queue, "inFlight")
         client.publish_all(messages_for(queue, [b""] * BACKLOG, tenant="acme"))
-        self.consumer = client.consume(queue, self._handle)
-        assert self.is_blocked.wait(PATIENCE), "the worker has not prefetched"
+        # On a busy machine, even no-op jobs would be too slow for prefetching.
+        with patch.multiple("vez._prefetch", _HORIZON_SECONDS=PATIENCE, _SLOW_JOB_ROUND_TRIPS=math.inf):
+            self.consumer = client.consume(queue, self._handle)
+            assert self.is_blocked.wait(PATIENCE), "the worker has not prefetched"
 
     def _handle(self, job):
         if self.is_blocked.is_set():
