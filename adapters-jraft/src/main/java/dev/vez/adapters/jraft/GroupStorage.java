@@ -13,6 +13,7 @@ import com.alipay.sofa.jraft.storage.snapshot.SnapshotReader;
 import dev.vez.ports.consensus.SnapshotCopyMeter;
 import dev.vez.ports.peers.PeerTransport;
 import dev.vez.ports.storage.DamagedStoreException;
+import dev.vez.ports.storage.RocksDbLogFiles;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -71,8 +72,8 @@ final class GroupStorage extends DefaultJRaftServiceFactory {
    * @param loggedIndex an index that the log has reached, 0 if it never had an entry
    * @param peers for copying the leader's snapshot
    * @param share returns the group's share of a memory budget
-   * @throws DamagedStoreException if there is a log but no vote file: without its votes, this node
-   *     could vote twice in one term
+   * @throws DamagedStoreException if the log is damaged, or has no vote file: without its votes,
+   *     this node could vote twice in one term
    */
   static GroupStorage in(
       Path folder,
@@ -83,6 +84,7 @@ final class GroupStorage extends DefaultJRaftServiceFactory {
     GroupStorage storage = new GroupStorage(folder, loggedIndex, peers, meter, share);
     try {
       Files.createDirectories(folder);
+      RocksDbLogFiles.check(folder.resolve(LOG));
       if (storage.isFresh()) {
         if (!Files.exists(folder.resolve(UNVOTED))) {
           Files.createFile(folder.resolve(UNVOTED));

@@ -5,6 +5,8 @@ import com.alipay.sofa.jraft.entity.LogEntry;
 import com.alipay.sofa.jraft.entity.codec.AutoDetectDecoder;
 import dev.vez.ports.consensus.StoredLog;
 import dev.vez.ports.storage.AppliedPosition;
+import dev.vez.ports.storage.DamagedStoreException;
+import dev.vez.ports.storage.RocksDbLogFiles;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -28,6 +30,11 @@ public record JraftStoredLog(Path folder) implements StoredLog {
   public void read(long fromIndex, Visitor visitor) throws IOException {
     JraftProcess.configure();
     long first = skipSnapshot(fromIndex, visitor);
+    try {
+      RocksDbLogFiles.check(folder.resolve(GroupStorage.LOG));
+    } catch (DamagedStoreException e) {
+      throw new IOException(e.getMessage(), e);
+    }
     try (Options options = new Options();
         RocksDB log = RocksDB.openReadOnly(options, folder.resolve(GroupStorage.LOG).toString());
         RocksIterator rows = log.newIterator()) {

@@ -15,6 +15,7 @@ import dev.vez.ports.consensus.ProposalResult.Unknown;
 import dev.vez.ports.runtime.Conditions;
 import dev.vez.ports.storage.AppliedPosition;
 import dev.vez.ports.storage.DamagedStoreException;
+import dev.vez.ports.storage.RocksDbDamage;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -269,6 +270,23 @@ class JraftFailureIT {
     Conditions.await(() -> !listener.failures().isEmpty());
     assertThat(listener.leaderTerm()).isZero();
     assertThat(listener.texts()).isEmpty();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"MANIFEST-*", "*.log"})
+  void shouldRejectDamageThatWouldMakeRocksDbHang(String files) throws IOException {
+    startAndLead();
+    propose("an entry").join();
+    propose("one behind it").join();
+    group.stop("stopped by the test");
+    RocksDbDamage.flipRecordType(groupFolder().resolve("log"), files);
+
+    assertThatThrownBy(() -> groups.open(GROUP, AppliedPosition.NONE, List.of(nodes.voter(1))))
+        .isInstanceOf(DamagedStoreException.class)
+        .hasMessageContaining("damaged record header");
+    assertThatThrownBy(() -> new JraftStoredLog(groupFolder()).read(1, (_, _, _) -> {}))
+        .isInstanceOf(IOException.class)
+        .hasMessageContaining("damaged record header");
   }
 
   /** Flips a bit in the only file that contains the text. */

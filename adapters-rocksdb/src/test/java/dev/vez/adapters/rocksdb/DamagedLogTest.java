@@ -9,6 +9,8 @@ import dev.vez.domain.id.QueueId;
 import dev.vez.domain.record.Mutation.Put;
 import dev.vez.domain.record.RecordKey;
 import dev.vez.ports.storage.AppliedPosition;
+import dev.vez.ports.storage.DamagedStoreException;
+import dev.vez.ports.storage.RocksDbDamage;
 import dev.vez.ports.storage.SampleRecords;
 import dev.vez.ports.storage.StateStore;
 import dev.vez.ports.storage.StoreException;
@@ -20,6 +22,7 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
@@ -127,6 +130,16 @@ class DamagedLogTest {
 
     // then
     refusesAndChangesNothing();
+  }
+
+  @Test
+  @Timeout(60)
+  void shouldRejectDamageThatWouldMakeRocksDbHang() throws IOException {
+    RocksDbDamage.flipRecordType(killed.resolve("group-3/1"), "MANIFEST-*");
+
+    assertThatThrownBy(this::entriesAfterOpen)
+        .isInstanceOf(DamagedStoreException.class)
+        .hasStackTraceContaining("damaged record header");
   }
 
   @Test

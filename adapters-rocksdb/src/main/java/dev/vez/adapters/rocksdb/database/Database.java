@@ -9,7 +9,9 @@ import dev.vez.adapters.rocksdb.format.StoreHeader;
 import dev.vez.domain.id.QueueId;
 import dev.vez.domain.record.RecordKey;
 import dev.vez.ports.storage.DamagedStoreException;
+import dev.vez.ports.storage.RocksDbLogFiles;
 import java.io.File;
+import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -123,6 +125,7 @@ public final class Database implements AutoCloseable {
       NativeResources resources,
       Opening opening) {
     try {
+      RocksDbLogFiles.check(folder);
       var tables = new ArrayList<ColumnFamilyDescriptor>();
       for (var table : ColumnFamily.values()) {
         tables.add(
@@ -138,7 +141,7 @@ public final class Database implements AutoCloseable {
         families.put(table, handle.next());
       }
       return new Database(db, families, resources);
-    } catch (RocksDBException e) {
+    } catch (RocksDBException | IOException | DamagedStoreException e) {
       resources.close();
       throw Failures.of("The database in " + folder + " could not be opened", e);
     }

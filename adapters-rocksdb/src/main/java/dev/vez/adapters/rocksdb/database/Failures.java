@@ -25,7 +25,7 @@ public final class Failures {
 
   /** Whether the failure says that stored data is missing or unreadable. */
   public static boolean isDamage(Throwable cause) {
-    if (cause instanceof DamagedRowException) {
+    if (cause instanceof DamagedRowException || cause instanceof DamagedStoreException) {
       return true;
     }
     if (!(cause instanceof RocksDBException failure)) {
