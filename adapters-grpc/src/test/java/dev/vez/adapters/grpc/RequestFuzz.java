@@ -39,6 +39,13 @@ public final class RequestFuzz {
 
   private RequestFuzz() {}
 
+  /** Called by the fuzzer once. Instrumenting the classes would exceed an input's timeout. */
+  public static void fuzzerInitialize() {
+    for (int method = 0; method < METHODS.size(); method++) {
+      fuzzerTestOneInput(new byte[] {(byte) method});
+    }
+  }
+
   /** Called by the fuzzer for each input. The first byte selects the method. */
   public static void fuzzerTestOneInput(byte[] data) {
     if (data.length == 0) {

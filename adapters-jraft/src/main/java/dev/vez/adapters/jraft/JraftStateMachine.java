@@ -61,8 +61,11 @@ final class JraftStateMachine extends StateMachineAdapter {
   private final SnapshotSchedule schedule;
   private final Host host;
   private final AtomicReference<@Nullable Throwable> failure = new AtomicReference<>();
+
+  /** Who follows the current leadership, or the next one if this node does not lead. */
   private final AtomicReference<CompletableFuture<Long>> successor =
       new AtomicReference<>(new CompletableFuture<>());
+
   private final AtomicReference<@Nullable CompletableFuture<AppliedPosition>> awaited =
       new AtomicReference<>();
   private volatile boolean closed;
@@ -70,8 +73,8 @@ final class JraftStateMachine extends StateMachineAdapter {
   private boolean failureTold;
   private long leadsInTerm;
 
-  /** The successor of the leadership that ended last. */
-  private CompletableFuture<Long> nextLeader = new CompletableFuture<>();
+  /** Who follows the leadership that ended last. */
+  private CompletableFuture<Long> successorOfLastTerm = new CompletableFuture<>();
 
   /** Index of the last entry that the listener has received or that its store already had. */
   private long sent;
@@ -167,14 +170,14 @@ final class JraftStateMachine extends StateMachineAdapter {
           leadsInTerm = term;
           listener.onLeaderKnown(nodeId);
           listener.onLeaderReady(term);
-          nextLeader.complete(nodeId);
+          successorOfLastTerm.complete(nodeId);
         });
   }
 
   @Override
   public void onLeaderStop(Status status) {
     host.leadershipLost();
-    nextLeader = successor.getAndSet(new CompletableFuture<>());
+    successorOfLastTerm = successor.getAndSet(new CompletableFuture<>());
     report(
         () -> {
           long term = leadsInTerm;
@@ -192,7 +195,7 @@ final class JraftStateMachine extends StateMachineAdapter {
         () -> {
           long leader = context.getLeaderId().getIdx();
           listener.onLeaderKnown(leader);
-          nextLeader.complete(leader);
+          successorOfLastTerm.complete(leader);
         });
   }
 

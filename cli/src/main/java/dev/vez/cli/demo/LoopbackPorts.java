@@ -36,19 +36,27 @@ public final class LoopbackPorts {
   public static int free() {
     for (int tries = 0; tries < COUNT; tries++) {
       int port = MIN + Math.floorMod(NEXT.getAndIncrement(), COUNT);
-      if (reserve(port) && isFree(port)) {
+      if (reserve(port)) {
         return port;
       }
     }
-    throw new IllegalStateException("No port from " + MIN + " to " + (MIN + COUNT) + " is free");
+    throw new IllegalStateException(
+        "No port from " + MIN + " to " + (MIN + COUNT - 1) + " is free");
   }
 
+  /** Reserves first: probing a port that another process has reserved could make its bind fail. */
   private static boolean reserve(int port) {
+    DatagramSocket reservation;
     try {
-      return RESERVATIONS.add(new DatagramSocket(port, InetAddress.getLoopbackAddress()));
+      reservation = new DatagramSocket(port, InetAddress.getLoopbackAddress());
     } catch (IOException taken) {
       return false;
     }
+    if (isFree(port)) {
+      return RESERVATIONS.add(reservation);
+    }
+    reservation.close();
+    return false;
   }
 
   private static boolean isFree(int port) {
