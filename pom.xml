@@ -985,6 +985,8 @@
         </property>
       </activation>
       <properties>
+        <!-- Otherwise, the integration tests of all tiers would run. -->
+        <skipITs>true</skipITs>
         <groups />
       </properties>
     </profile>
@@ -998,6 +1000,7 @@
       <properties>
         <!-- Otherwise, the unit tests of all tiers would run. -->
         <skipTests>true</skipTests>
+        <skipITs>false</skipITs>
         <groups />
       </properties>
     </profile>

@@ -57,6 +57,7 @@ final class TiersTest {
     known.remove("fuzz"); // This part runs Jazzer, not JUnit tests.
 
     assertThat(SOURCES).allSatisfy(source -> assertThat(source.tiers()).isSubsetOf(known));
+    assertThat(SOURCES).noneMatch(source -> source.text().contains("Tag(\"verify\")"));
     assertThat(SOURCES)
         .filteredOn(source -> source.name().endsWith("IT"))
         .allSatisfy(
