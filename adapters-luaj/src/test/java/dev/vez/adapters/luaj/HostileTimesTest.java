@@ -4,6 +4,7 @@ import static dev.vez.adapters.luaj.TestScripts.compile;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.vez.ports.hooks.EnqueueHook;
+import dev.vez.ports.runtime.MachineSpeed;
 import java.lang.management.ManagementFactory;
 import java.lang.management.ThreadMXBean;
 import java.util.Arrays;
@@ -93,7 +94,7 @@ class HostileTimesTest {
     }
     Arrays.sort(cpuNanos);
     long medianNanos = cpuNanos[RUNS / 2];
-    return Math.max(medianNanos, fastestNanos) <= NANOS_MAX
+    return Math.max(medianNanos, fastestNanos) <= NANOS_MAX * MachineSpeed.slowdown()
         ? null
         : "%.1f ms of the CPU, %.1f ms by the clock"
             .formatted(medianNanos / 1e6, fastestNanos / 1e6);

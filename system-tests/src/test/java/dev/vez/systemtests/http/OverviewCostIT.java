@@ -29,7 +29,8 @@ final class OverviewCostIT {
 
   @Test
   void shouldCostLessThanFivePercentOfACore() throws IOException, InterruptedException {
-    Broker broker = brokers.create().withHttp().asProcess("-Xmx1g").start();
+    Broker broker =
+        brokers.create().withHttp().asProcess("-Xmx1g", "-XX:TieredStopAtLevel=4").start();
     try (ApiClient client = new ApiClient(broker)) {
       for (int i = 0; i < QUEUES; i++) {
         client.call(ApiClient.CREATE_QUEUE, "{'name': 'q%d'}".formatted(i));

@@ -9,6 +9,7 @@ import dev.vez.client.Consumer;
 import dev.vez.client.Message;
 import dev.vez.client.Producer;
 import dev.vez.ports.runtime.Conditions;
+import dev.vez.ports.runtime.MachineSpeed;
 import dev.vez.systemtests.harness.Broker;
 import dev.vez.systemtests.harness.Brokers;
 import dev.vez.systemtests.harness.Elapse;
@@ -57,8 +58,10 @@ final class SustainedKeysIT {
         message -> message.idempotencyKey(UUID.randomUUID().toString()));
   }
 
-  private void sustain(int rate, int windowSeconds, UnaryOperator<Message> keyed)
+  private void sustain(int referenceRate, int windowSeconds, UnaryOperator<Message> keyed)
       throws IOException {
+    int rate =
+        (int) (referenceRate / MachineSpeed.slowdown()) / TICKS_PER_SECOND * TICKS_PER_SECOND;
     // With C1 alone, as in other tests, the broker is too slow for this rate on two cores.
     Broker broker = brokers.create().asProcess("-Xmx1g", "-XX:TieredStopAtLevel=4").start();
     TestClient client = broker.client();
