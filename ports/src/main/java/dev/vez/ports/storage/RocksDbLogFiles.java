@@ -33,10 +33,10 @@ public final class RocksDbLogFiles {
   private RocksDbLogFiles() {}
 
   /**
-   * Checks a database before it is opened. Other damage and missing files are left to RocksDB.
+   * Checks a database before it is opened. RocksDB itself reports all other damage.
    *
    * @throws DamagedStoreException if RocksDB would hang
-   * @throws IOException if a file cannot be read
+   * @throws IOException if the directory cannot be listed
    */
   public static void check(Path database) throws IOException {
     try (var files = Files.newDirectoryStream(database, "{MANIFEST-*,*.log}")) {
@@ -45,6 +45,8 @@ public final class RocksDbLogFiles {
           if (changesFormat(in)) {
             throw new DamagedStoreException("The file " + file + " has a damaged record header");
           }
+        } catch (IOException unreadable) {
+          // RocksDB meets the same error, and its report tells a bad sector from other causes.
         }
       }
     } catch (NoSuchFileException missing) {

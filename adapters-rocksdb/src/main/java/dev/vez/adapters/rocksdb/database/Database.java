@@ -100,7 +100,8 @@ public final class Database implements AutoCloseable {
 
   /**
    * Opens a damaged database without changing anything in its folder. Fails only if RocksDB does
-   * not know which files belong to it. Reads of damaged data fail.
+   * not know which files belong to it, or would hang ({@link RocksDbLogFiles}). Reads of damaged
+   * data fail.
    */
   public static Database openDamaged(Path folder, RocksDbOptions options, SharedMemory memory) {
     var resources = new NativeResources();
