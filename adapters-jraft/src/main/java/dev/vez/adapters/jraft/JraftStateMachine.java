@@ -62,7 +62,7 @@ final class JraftStateMachine extends StateMachineAdapter {
   private final Host host;
   private final AtomicReference<@Nullable Throwable> failure = new AtomicReference<>();
 
-  /** Who follows the current leadership, or the next one if this node does not lead. */
+  /** The ID of the first leader after this node's current or next term as leader. */
   private final AtomicReference<CompletableFuture<Long>> successor =
       new AtomicReference<>(new CompletableFuture<>());
 
@@ -73,7 +73,7 @@ final class JraftStateMachine extends StateMachineAdapter {
   private boolean failureTold;
   private long leadsInTerm;
 
-  /** Who follows the leadership that ended last. */
+  /** The ID of the first leader after this node's last completed term as leader. */
   private CompletableFuture<Long> successorOfLastTerm = new CompletableFuture<>();
 
   /** Index of the last entry that the listener has received or that its store already had. */

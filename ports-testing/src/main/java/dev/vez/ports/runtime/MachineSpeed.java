@@ -12,7 +12,7 @@ import java.util.TreeSet;
  */
 public final class MachineSpeed {
 
-  /** Half the time of a 2.0 GHz Xeon, on which Vez builds half as fast as on a current core. */
+  /** An estimate for a current server core: half of the probe's time on a 2.0 GHz Xeon. */
   private static final double REFERENCE_MILLIS = 8;
 
   private static final int ROUNDS = 30;
