@@ -91,6 +91,10 @@ final class ProducerTest {
         Producer producer = own.producer(ProducerOptions.DEFAULT)) {
       for (int i = 0; i < 100; i++) {
         join(send(producer, "q", "m"));
+        // The producer's thread takes the next message too, unless it has finished sending.
+        senders.stream()
+            .filter(each -> !each.equals(Thread.currentThread()))
+            .forEach(ProducerTest::awaitWaiting);
       }
       assertThat(senders).contains(Thread.currentThread());
     } finally {
