@@ -23,6 +23,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongFunction;
@@ -97,23 +98,22 @@ final class BackupCreateCommand extends BrokerCommand {
 
   private void create(BrokerSession session, Backups backups) throws IOException {
     String broker = brokerName(session);
-    BrokerCheckpoints all = BrokerCheckpoints.create(session);
-    Checkpoint checkpoint = all.first();
-    List<QueueInfo> queues = all.queues();
+    BrokerCheckpoints all = new BrokerCheckpoints(session);
     Map<CheckpointFile, StoredFile> files = sharedFiles(all, backups);
-    List<CheckpointFile> missing =
-        all.files().stream().filter(file -> !files.containsKey(file)).toList();
-    try (Progress progress = new Progress(bytesOf(missing), rate * Progress.MIB, terminal())) {
-      for (CheckpointFile file : missing) {
-        LongFunction<ByteString> parts =
-            offset -> {
-              ByteString part = all.read(file, offset);
-              progress.add(part.size());
-              return part;
-            };
-        files.put(file, backups.store(file, () -> new CheckpointStream(file, parts)));
+    Set<CheckpointFile> shared = Set.copyOf(files.keySet());
+    while (!files.keySet().containsAll(all.files())) {
+      try {
+        copyMissing(all, backups, files);
+      } catch (CommandFailure failure) {
+        if (!all.recover()) {
+          throw failure;
+        }
       }
     }
+    Checkpoint checkpoint = all.first();
+    List<QueueInfo> queues = all.queues();
+    List<CheckpointFile> missing =
+        all.files().stream().filter(file -> !shared.contains(file)).toList();
     Backup backup =
         new Backup(
             NAME.format(Instant.ofEpochMilli(checkpoint.getCreatedAtMs())),
@@ -171,6 +171,24 @@ final class BackupCreateCommand extends BrokerCommand {
         ConfigView.LATEST_BACKUP,
         Long.toString(TimeUnit.MILLISECONDS.toSeconds(checkpoint.getCreatedAtMs())));
     prune(backups, backup);
+  }
+
+  private void copyMissing(
+      BrokerCheckpoints all, Backups backups, Map<CheckpointFile, StoredFile> files)
+      throws IOException {
+    List<CheckpointFile> missing =
+        all.files().stream().filter(file -> !files.containsKey(file)).toList();
+    try (Progress progress = new Progress(bytesOf(missing), rate * Progress.MIB, terminal())) {
+      for (CheckpointFile file : missing) {
+        LongFunction<ByteString> parts =
+            offset -> {
+              ByteString part = all.read(file, offset);
+              progress.add(part.size());
+              return part;
+            };
+        files.put(file, backups.store(file, () -> new CheckpointStream(file, parts)));
+      }
+    }
   }
 
   /** Spares other brokers' backups, because this broker may be the empty successor of one. */

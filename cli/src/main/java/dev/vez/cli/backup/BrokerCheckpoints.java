@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import dev.vez.cli.support.BrokerSession;
 import dev.vez.cli.support.CommandFailure;
 import dev.vez.client.VezException;
+import dev.vez.client.VezException.Code;
 import dev.vez.protos.vez.v1.Checkpoint;
 import dev.vez.protos.vez.v1.CheckpointFile;
 import dev.vez.protos.vez.v1.CreateCheckpointRequest;
@@ -12,11 +13,14 @@ import dev.vez.protos.vez.v1.ListQueuesRequest;
 import dev.vez.protos.vez.v1.QueueInfo;
 import dev.vez.protos.vez.v1.ReadCheckpointRequest;
 import dev.vez.protos.vez.v1.VezAdminGrpc;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -27,49 +31,75 @@ import java.util.stream.Stream;
  */
 final class BrokerCheckpoints {
 
-  private static final int ATTEMPTS_MAX = 3;
+  private static final int ATTEMPTS_MAX = 10;
+
+  /** A read fails with one of these if its group has another leader, or was deleted. */
+  private static final Set<Code> LOST =
+      Set.of(Code.INVALID_ARGUMENT, Code.UNAVAILABLE, Code.NOT_FOUND);
 
   /** The broker deletes a checkpoint after a few minutes without a read. */
   private static final long KEEP_ALIVE_NANOS = TimeUnit.MINUTES.toNanos(1);
 
   private final BrokerSession session;
-  private final Map<GroupInfo, Checkpoint> checkpoints = new LinkedHashMap<>();
-  private final Map<CheckpointFile, ReadCheckpointRequest> files = new LinkedHashMap<>();
-  private final List<QueueInfo> queues;
+  private final Map<Integer, Taken> checkpoints = new TreeMap<>();
+  private final Map<Integer, Integer> losses = new HashMap<>();
+  private final Map<CheckpointFile, Source> files = new LinkedHashMap<>();
+
+  /** The groups that the checkpoint of {@code default} lists, or has listed. */
+  private List<GroupInfo> listed = List.of();
+
+  private List<QueueInfo> queues = List.of();
+  private boolean hasLostOne;
   private long keptAliveNanos = System.nanoTime();
 
-  private BrokerCheckpoints(BrokerSession session) {
-    this.session = session;
-    groups().forEach(this::add);
-    queues =
-        session
-            .call(VezAdminGrpc.getListQueuesMethod(), ListQueuesRequest.getDefaultInstance())
-            .getQueuesList();
-  }
+  private record Taken(GroupInfo group, Checkpoint checkpoint) {}
+
+  private record Source(Taken taken, CheckpointFile file) {}
 
   /**
-   * Creates the checkpoints, and again if groups or their patterns have changed meanwhile.
+   * Creates the checkpoints.
    *
-   * @throws CommandFailure if a group does not answer, or the groups keep changing
+   * @throws CommandFailure if a group does not answer, or groups keep being created
    */
-  static BrokerCheckpoints create(BrokerSession session) {
+  BrokerCheckpoints(BrokerSession session) {
+    this.session = session;
+    complete();
+  }
+
+  /** Call this after a failure. Returns whether it was a lost checkpoint, which is now replaced. */
+  boolean recover() {
+    if (!hasLostOne) {
+      return false;
+    }
+    hasLostOne = false;
+    complete();
+    return true;
+  }
+
+  /** Creates the missing checkpoints. That of {@code default} must know all groups and patterns. */
+  private void complete() {
     for (int attempt = 0; attempt < ATTEMPTS_MAX; attempt++) {
-      try {
-        BrokerCheckpoints created = new BrokerCheckpoints(session);
-        if (created.isComplete()) {
-          return created;
-        }
-      } catch (CommandFailure failure) {
-        boolean isGroupDeleted =
-            failure.getCause() instanceof VezException cause
-                && cause.code() == VezException.Code.NOT_FOUND;
-        if (!isGroupDeleted) {
-          throw failure;
-        }
+      List<GroupInfo> groups = groups();
+      checkpoints.keySet().retainAll(groups.stream().map(GroupInfo::getNumber).toList());
+      if (!listed.containsAll(groups)) {
+        checkpoints.remove(0);
+        listed = groups;
+      }
+      groups.stream().filter(it -> !checkpoints.containsKey(it.getNumber())).forEach(this::add);
+      queues =
+          session
+              .call(VezAdminGrpc.getListQueuesMethod(), ListQueuesRequest.getDefaultInstance())
+              .getQueuesList();
+      // A lagging node may omit a new group from its list, but never that group's queues.
+      List<String> names = checkpoints.values().stream().map(it -> it.group.getName()).toList();
+      if (listed.containsAll(groups())
+          && queues.stream().map(QueueInfo::getGroup).allMatch(names::contains)) {
+        files.clear();
+        checkpoints.values().forEach(this::addFiles);
+        return;
       }
     }
-    throw new CommandFailure(
-        "groups kept changing while the backup started; run the command again");
+    throw new CommandFailure("groups kept being created during the backup; run the command again");
   }
 
   /** Returns the names and patterns of all groups. The first, empty element is {@code default}. */
@@ -88,50 +118,49 @@ final class BrokerCheckpoints {
         .toList();
   }
 
+  /** Skips a group that has just been deleted, and was therefore empty. */
   private void add(GroupInfo group) {
-    Checkpoint checkpoint =
-        session.callForLong(
-            VezAdminGrpc.getCreateCheckpointMethod(),
-            CreateCheckpointRequest.newBuilder().setGroup(group.getName()).build());
-
-    checkpoints.put(group, checkpoint);
-    // Files of different groups can have the same name and revision.
-    String prefix = group.getNumber() == 0 ? "" : "g" + group.getNumber() + "-";
-    for (CheckpointFile file : checkpoint.getFilesList()) {
-      files.put(
-          file.toBuilder().setName(prefix + file.getName()).build(),
-          request(group, checkpoint, file));
+    try {
+      Checkpoint checkpoint =
+          session.callForLong(
+              VezAdminGrpc.getCreateCheckpointMethod(),
+              CreateCheckpointRequest.newBuilder().setGroup(group.getName()).build());
+      checkpoints.put(group.getNumber(), new Taken(group, checkpoint));
+    } catch (CommandFailure failure) {
+      if (codeOf(failure).filter(Code.NOT_FOUND::equals).isEmpty()) {
+        throw failure;
+      }
     }
   }
 
-  private static ReadCheckpointRequest request(
-      GroupInfo group, Checkpoint checkpoint, CheckpointFile file) {
-    return ReadCheckpointRequest.newBuilder()
-        .setGroup(group.getName())
-        .setId(checkpoint.getId())
-        .setFile(file.getName())
+  private void addFiles(Taken taken) {
+    // Files of different groups can have the same name and revision.
+    String prefix = taken.group.getNumber() == 0 ? "" : "g" + taken.group.getNumber() + "-";
+    for (CheckpointFile file : taken.checkpoint.getFilesList()) {
+      files.put(file.toBuilder().setName(prefix + file.getName()).build(), new Source(taken, file));
+    }
+  }
+
+  private static Optional<Code> codeOf(CommandFailure failure) {
+    return failure.getCause() instanceof VezException cause
+        ? Optional.of(cause.code())
+        : Optional.empty();
+  }
+
+  /** The checkpoint of {@code default}, with the time of the oldest checkpoint. */
+  Checkpoint first() {
+    return all().findFirst().orElseThrow().toBuilder()
+        .setCreatedAtMs(all().mapToLong(Checkpoint::getCreatedAtMs).min().orElseThrow())
         .build();
   }
 
-  /** A lagging node may omit a new group from its list, but never that group's queues. */
-  private boolean isComplete() {
-    List<GroupInfo> taken = List.copyOf(checkpoints.keySet());
-    List<String> names = taken.stream().map(GroupInfo::getName).toList();
-    return taken.equals(groups())
-        && queues.stream().map(QueueInfo::getGroup).allMatch(names::contains);
-  }
-
-  /** The checkpoint of {@code default}, which is the oldest. */
-  Checkpoint first() {
-    return checkpoints.values().iterator().next();
+  private Stream<Checkpoint> all() {
+    return checkpoints.values().stream().map(Taken::checkpoint);
   }
 
   /** The highest machine version of all groups. They differ for a moment while it is raised. */
   int machineVersion() {
-    return checkpoints.values().stream()
-        .mapToInt(Checkpoint::getMachineVersion)
-        .max()
-        .orElseThrow();
+    return all().mapToInt(Checkpoint::getMachineVersion).max().orElseThrow();
   }
 
   /** The queues just after the checkpoints. */
@@ -143,8 +172,7 @@ final class BrokerCheckpoints {
   Map<Integer, String> digests() {
     return checkpoints.entrySet().stream()
         .collect(
-            Collectors.toMap(
-                each -> each.getKey().getNumber(), each -> each.getValue().getDigest()));
+            Collectors.toMap(Map.Entry::getKey, each -> each.getValue().checkpoint.getDigest()));
   }
 
   /** The files of all groups, under distinct names. */
@@ -155,22 +183,42 @@ final class BrokerCheckpoints {
   /** Returns the part of a file that begins at an offset. */
   ByteString read(CheckpointFile file, long offset) {
     keepAlive();
-    return fetch(Objects.requireNonNull(files.get(file)), offset);
+    Source source = Objects.requireNonNull(files.get(file));
+    try {
+      return fetch(source.taken, source.file, offset);
+    } catch (CommandFailure failure) {
+      int group = source.taken.group.getNumber();
+      if (codeOf(failure).filter(LOST::contains).isPresent()
+          && losses.merge(group, 1, Integer::sum) < ATTEMPTS_MAX) {
+        checkpoints.remove(group);
+        hasLostOne = true;
+      }
+      throw failure;
+    }
   }
 
   /** Makes an empty read of each checkpoint, if that is due. */
   void keepAlive() {
     if (System.nanoTime() - keptAliveNanos >= KEEP_ALIVE_NANOS) {
       keptAliveNanos = System.nanoTime();
-      checkpoints.forEach(
-          (group, each) ->
-              fetch(request(group, each, each.getFiles(0)), each.getFiles(0).getBytes()));
+      for (Taken each : checkpoints.values()) {
+        try {
+          fetch(each, each.checkpoint.getFiles(0), each.checkpoint.getFiles(0).getBytes());
+        } catch (CommandFailure _) {
+          // If the checkpoint is still needed, its next read fails too.
+        }
+      }
     }
   }
 
-  private ByteString fetch(ReadCheckpointRequest file, long offset) {
-    return session
-        .call(VezAdminGrpc.getReadCheckpointMethod(), file.toBuilder().setOffset(offset).build())
-        .getContent();
+  private ByteString fetch(Taken taken, CheckpointFile file, long offset) {
+    ReadCheckpointRequest request =
+        ReadCheckpointRequest.newBuilder()
+            .setGroup(taken.group.getName())
+            .setId(taken.checkpoint.getId())
+            .setFile(file.getName())
+            .setOffset(offset)
+            .build();
+    return session.call(VezAdminGrpc.getReadCheckpointMethod(), request).getContent();
   }
 }

@@ -6,6 +6,7 @@ import static dev.vez.systemtests.server.BackupSteps.outputOf;
 import static dev.vez.systemtests.server.BackupSteps.restore;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.vez.ports.runtime.Conditions;
 import dev.vez.systemtests.harness.Broker;
 import dev.vez.systemtests.harness.Brokers;
 import dev.vez.systemtests.harness.Cluster;
@@ -13,6 +14,10 @@ import dev.vez.systemtests.harness.ExpectErrors;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HexFormat;
+import java.util.Random;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -44,6 +49,43 @@ final class GroupRestoreIT {
   void shouldKeepTheMessagesOfAllGroupsIfANodeIsKilled(String consensus) throws IOException {
     restoreAndRebuild(
         brokers.cluster(3).asProcesses("-Xmx512m").with("cluster.consensus=" + consensus));
+  }
+
+  @Test
+  @Tag("ci")
+  void shouldCompleteABackupAlthoughALeaderChangesAndAGroupIsDeleted() throws IOException {
+    Cluster cluster = brokers.cluster(3).with(GROUPS).start();
+    Broker node = cluster.node(3);
+    node.vez("group create idle --queues idle");
+    node.vez("group create busy --queues jobs");
+    node.vez("queue create jobs");
+    node.vez("queue create large");
+    Jobs.enqueue(node.client(), 0, 10);
+    for (int i = 0; i < 10; i++) {
+      byte[] incompressible = new byte[300_000];
+      new Random(i).nextBytes(incompressible);
+      node.vez("publish large " + HexFormat.of().formatHex(incompressible));
+    }
+    node.vez("cluster status --wait-in-sync 90");
+    node.vez("cluster transfer 1");
+    Path target = brokers.folder().resolve("backups");
+
+    var backup =
+        CompletableFuture.supplyAsync(() -> node.invoke("backup", "create", target, "--rate", "1"));
+    Conditions.await(
+        () ->
+            backup.isDone()
+                || Stream.ofNullable(target.toFile().list())
+                    .flatMap(Stream::of)
+                    .findAny()
+                    .isPresent());
+    node.vez("cluster transfer 2");
+    node.vez("group delete idle");
+
+    outputOf(backup.join());
+    Broker restored = brokers.create();
+    outputOf(restore(target, restored.dataFolder()));
+    assertThat(Jobs.consume(restored.start(GROUPS).client(), 10)).isEqualTo(Jobs.numbers(0, 10));
   }
 
   private void restoreAndRebuild(Cluster cluster) throws IOException {
