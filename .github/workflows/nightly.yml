@@ -13,7 +13,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        part: [timing, clusters, crashes, campaigns-jraft, campaigns-ratis, groups-jraft, groups-ratis, consensus, simulation, new-seeds, mutants, clients, packages, extended, fuzz]
+        part: [timing, clusters, crashes, campaigns-jraft, campaigns-ratis, groups-jraft, groups-ratis, consensus, membership, simulation, new-seeds, mutants, clients, packages, extended, fuzz]
     uses: ./.github/workflows/ci.yml
     with:
       steps: nightly ${{ matrix.part }}

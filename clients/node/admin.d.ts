@@ -2130,6 +2130,11 @@ export type GroupInfo = {
    * The Raft members and their progress; absent on a standalone broker.
    */
   raft: ClusterGroup | null;
+  /**
+   * The next step of a move, or why there is none, as text for operators. Empty if the group is on
+   * its nodes.
+   */
+  progress: string;
 };
 
 /**

@@ -442,13 +442,14 @@ class GetVersionRequest(_message.Message):
     def __init__(self) -> None: ...
 
 class GroupInfo(_message.Message):
-    __slots__ = ["has_leader", "leaving_nodes", "limits", "name", "nodes", "number", "queues", "raft"]
+    __slots__ = ["has_leader", "leaving_nodes", "limits", "name", "nodes", "number", "progress", "queues", "raft"]
     HAS_LEADER_FIELD_NUMBER: _ClassVar[int]
     LEAVING_NODES_FIELD_NUMBER: _ClassVar[int]
     LIMITS_FIELD_NUMBER: _ClassVar[int]
     NAME_FIELD_NUMBER: _ClassVar[int]
     NODES_FIELD_NUMBER: _ClassVar[int]
     NUMBER_FIELD_NUMBER: _ClassVar[int]
+    PROGRESS_FIELD_NUMBER: _ClassVar[int]
     QUEUES_FIELD_NUMBER: _ClassVar[int]
     RAFT_FIELD_NUMBER: _ClassVar[int]
     has_leader: bool
@@ -457,9 +458,10 @@ class GroupInfo(_message.Message):
     name: str
     nodes: _containers.RepeatedScalarFieldContainer[int]
     number: int
+    progress: str
     queues: _containers.RepeatedScalarFieldContainer[str]
     raft: _cluster_pb2.ClusterGroup
-    def __init__(self, name: _Optional[str] = ..., number: _Optional[int] = ..., queues: _Optional[_Iterable[str]] = ..., limits: _Optional[_Iterable[str]] = ..., nodes: _Optional[_Iterable[int]] = ..., leaving_nodes: _Optional[_Iterable[int]] = ..., has_leader: bool = ..., raft: _Optional[_Union[_cluster_pb2.ClusterGroup, _Mapping]] = ...) -> None: ...
+    def __init__(self, name: _Optional[str] = ..., number: _Optional[int] = ..., queues: _Optional[_Iterable[str]] = ..., limits: _Optional[_Iterable[str]] = ..., nodes: _Optional[_Iterable[int]] = ..., leaving_nodes: _Optional[_Iterable[int]] = ..., has_leader: bool = ..., raft: _Optional[_Union[_cluster_pb2.ClusterGroup, _Mapping]] = ..., progress: _Optional[str] = ...) -> None: ...
 
 class LaneStatus(_message.Message):
     __slots__ = ["attempts", "lane", "pending", "reason", "running", "wait_ms", "waited_ms"]

@@ -25,10 +25,9 @@ import dev.vez.ports.api.QueueAdmin;
 import dev.vez.ports.api.QueueMaintenance;
 import dev.vez.ports.api.SettingsAdmin;
 import dev.vez.ports.consensus.ConsensusGroup;
-import dev.vez.ports.consensus.GroupMember;
+import dev.vez.ports.consensus.Incarnation;
 import dev.vez.ports.result.Rejection;
 import dev.vez.ports.storage.StoreException;
-import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
@@ -66,20 +65,19 @@ public final class Engine {
    * Creates an engine. Call {@link #start} next.
    *
    * @param ofDefault this node's catalogue of {@code default}; null for that group itself
-   * @param initialMembers the founders, if this node is one of them; otherwise empty
    */
   public Engine(
       NodeResources node,
       GroupId id,
       @Nullable PublishedCatalogue ofDefault,
-      List<GroupMember> initialMembers) {
+      Incarnation incarnation) {
     this.node = node;
     ports = node.ports();
     options = node.options().shareOf(id);
     group =
         queueGroup(
             new PublishedCatalogue(id, ofDefault, ports.hooks(), node.onGroupsChanged()),
-            initialMembers);
+            incarnation);
     disk = new GroupDisk(node.disk());
     messaging =
         new MessagingService(
@@ -113,10 +111,11 @@ public final class Engine {
             adminCalls, group, node.disk(), node.problems(), ports.clock(), node.adminThread());
   }
 
-  private QueueGroup queueGroup(PublishedCatalogue catalogue, List<GroupMember> initialMembers) {
+  private QueueGroup queueGroup(PublishedCatalogue catalogue, Incarnation incarnation) {
     return new QueueGroup(
         new GroupDefinition<>(
             catalogue.group(),
+            incarnation,
             takeOver(catalogue),
             reader ->
                 QueueStateMachine.recover(
@@ -128,7 +127,7 @@ public final class Engine {
             ports.timers(),
             ports.executors(),
             ports.stores(),
-            (number, applied, _) -> ports.consensus().open(number, applied, initialMembers),
+            ports.consensus(),
             ports.telemetry()),
         options.group(),
         options.payloadCacheBytesMax(),

@@ -1,6 +1,5 @@
 package dev.vez.adapters.jraft;
 
-import com.alipay.sofa.jraft.util.Endpoint;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -29,9 +28,5 @@ record Address(String host, int port) {
   /** Whether this is a wildcard address such as 0.0.0.0, which other nodes cannot connect to. */
   boolean isAny() {
     return host.equals(ANY);
-  }
-
-  Endpoint endpoint() {
-    return new Endpoint(host, port);
   }
 }

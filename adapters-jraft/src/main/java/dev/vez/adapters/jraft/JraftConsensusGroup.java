@@ -2,6 +2,7 @@ package dev.vez.adapters.jraft;
 
 import com.alipay.sofa.jraft.Status;
 import com.alipay.sofa.jraft.conf.Configuration;
+import com.alipay.sofa.jraft.core.Configurations;
 import com.alipay.sofa.jraft.entity.PeerId;
 import com.alipay.sofa.jraft.entity.Task;
 import com.alipay.sofa.jraft.error.RaftError;
@@ -9,7 +10,6 @@ import com.alipay.sofa.jraft.storage.snapshot.SnapshotReader;
 import dev.vez.ports.consensus.ChangeResult;
 import dev.vez.ports.consensus.ConsensusGroup;
 import dev.vez.ports.consensus.ConsensusListener;
-import dev.vez.ports.consensus.GroupMember;
 import dev.vez.ports.consensus.GroupView;
 import dev.vez.ports.consensus.MembershipChange;
 import dev.vez.ports.consensus.ProposalResult;
@@ -257,12 +257,10 @@ final class JraftConsensusGroup implements ConsensusGroup {
       return new GroupView(storage.term(), 0, List.of(), 0, 0, storage.snapshotIndex());
     }
     PeerId leader = node.getLeaderId();
-    Configuration members = node.getCurrentConf();
-    List<GroupMember> known = members == null ? List.of() : Members.members(members);
     return new GroupView(
         storage.term(),
         leader == null ? 0 : leader.getIdx(),
-        known,
+        Members.members(Configurations.joint(node)),
         index(node::getLastLogIndex),
         index(node::getLastCommittedIndex),
         storage.snapshotIndex());

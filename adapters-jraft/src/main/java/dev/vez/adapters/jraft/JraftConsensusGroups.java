@@ -2,10 +2,12 @@ package dev.vez.adapters.jraft;
 
 import com.alipay.sofa.jraft.NodeManager;
 import com.alipay.sofa.jraft.entity.PeerId;
+import com.alipay.sofa.jraft.util.Endpoint;
 import dev.vez.ports.consensus.ConsensusGroup;
 import dev.vez.ports.consensus.ConsensusGroupFactory;
 import dev.vez.ports.consensus.FirstElection;
 import dev.vez.ports.consensus.GroupMember;
+import dev.vez.ports.consensus.Incarnation;
 import dev.vez.ports.consensus.SnapshotCopyMeter;
 import dev.vez.ports.limit.GroupShares;
 import dev.vez.ports.peers.PeerService;
@@ -15,6 +17,7 @@ import dev.vez.ports.storage.DamagedStoreException;
 import dev.vez.ports.storage.StoreException;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -30,7 +33,9 @@ public final class JraftConsensusGroups implements ConsensusGroupFactory {
   private final GroupShares shares;
   private final PeerRequests requests = new PeerRequests();
   private final Set<Integer> open = ConcurrentHashMap.newKeySet();
-  private boolean closed;
+
+  /** JRaft starts only nodes whose endpoints are registered. Groups can have the same one. */
+  private final List<Endpoint> endpoints = new ArrayList<>();
 
   /**
    * @param peers sends requests to other nodes, whose {@link #peerService} answers them
@@ -43,7 +48,6 @@ public final class JraftConsensusGroups implements ConsensusGroupFactory {
     this.peers = peers;
     this.meter = meter;
     this.shares = shares;
-    NodeManager.getInstance().addAddress(Address.parse(settings.address()).endpoint());
   }
 
   /**
@@ -51,15 +55,16 @@ public final class JraftConsensusGroups implements ConsensusGroupFactory {
    * after the last entry of this state, and this node is the only member.
    *
    * @param group number of the group; its folder must not exist
+   * @param self this replica, as a voter
    * @param checkpoint copies the state to a folder that does not exist, and returns its position
    */
   public static void createLog(
-      JraftSettings settings, int group, Function<Path, AppliedPosition> checkpoint)
+      JraftSettings settings,
+      int group,
+      GroupMember self,
+      Function<Path, AppliedPosition> checkpoint)
       throws IOException {
-    FirstSnapshot.create(
-        settings.groupFolder(group),
-        Members.peer(settings.nodeId(), settings.address()),
-        checkpoint);
+    FirstSnapshot.create(settings.groupFolder(group), Members.peer(self), checkpoint);
   }
 
   @Override
@@ -74,7 +79,7 @@ public final class JraftConsensusGroups implements ConsensusGroupFactory {
    * @throws DamagedStoreException also if its directory has a log but no votes
    */
   @Override
-  public ConsensusGroup open(int group, AppliedPosition logged, List<GroupMember> initialMembers) {
+  public ConsensusGroup open(int group, AppliedPosition logged, Incarnation incarnation) {
     if (group < 0) {
       throw new IllegalArgumentException("Group number must be at least 0, but is " + group);
     }
@@ -82,42 +87,36 @@ public final class JraftConsensusGroups implements ConsensusGroupFactory {
       throw new IllegalStateException("Group " + group + " is already open");
     }
     try {
-      return member(group, logged, initialMembers);
+      return member(group, logged, incarnation);
     } catch (RuntimeException e) {
       open.remove(group);
       throw e;
     }
   }
 
-  private ConsensusGroup member(
-      int group, AppliedPosition logged, List<GroupMember> initialMembers) {
+  private ConsensusGroup member(int group, AppliedPosition logged, Incarnation incarnation) {
     String groupId = settings.groupId(group);
     Path folder = settings.groupFolder(group);
-    PeerId self = Members.peer(settings.nodeId(), settings.address());
+    PeerId self =
+        Members.peer(
+            new GroupMember(
+                settings.nodeId(), incarnation.id(), settings.address(), GroupMember.Role.VOTER));
     GroupStorage storage =
         GroupStorage.in(
             folder, logged.index(), peers, meter.forReplica(), budget -> shares.of(group, budget));
-    boolean fresh = storage.isFresh();
-    if (fresh && logged.index() > 0) {
+    if (storage.isFresh() && logged.index() > 0) {
       // JRaft would start a new log at index 1, and the store would skip its entries as already
       // applied. The node would also vote as if it had never acknowledged an entry.
       throw new DamagedStoreException(
           "The Raft log in " + folder + " is missing; it had entry " + logged.index());
     }
-    boolean founder = !initialMembers.isEmpty();
-    JoinGuard guard = JoinGuard.of(folder, fresh, founder);
-
     JraftGroupOptions options =
         new JraftGroupOptions(
-            settings,
-            group,
-            shares,
-            peers,
-            Members.configuration(initialMembers),
-            MemberNode.electionPriority(guard));
+            settings, group, shares, peers, Members.configuration(incarnation.founders()));
     JraftProcess.use(groupId);
     requests.add(groupId, group);
-    MemberNode node = new MemberNode(groupId, self, guard, storage::term, storage::cancelDownload);
+    register(self.getEndpoint());
+    MemberNode node = new MemberNode(groupId, self, storage::term, storage::cancelDownload);
     ConsensusGroup opened =
         new JraftConsensusGroup(
             settings.withSnapshotAfter(
@@ -125,17 +124,26 @@ public final class JraftConsensusGroups implements ConsensusGroupFactory {
             node,
             options,
             storage,
-            () -> release(group));
+            () -> release(group, self.getEndpoint()));
     FirstElection election =
         new FirstElection(
             () -> storage.term() == 0 && node.getNodeState().isActive(),
             other -> node.wouldGetFirstVote(other, peers),
             () -> node.standForElection(/* gone= */ 0, /* term= */ 0));
-    opened.whenOpen().thenRun(() -> election.start(settings.nodeId(), initialMembers));
+    opened.whenOpen().thenRun(() -> election.start(settings.nodeId(), incarnation.founders()));
     return opened;
   }
 
-  private void release(int group) {
+  private synchronized void register(Endpoint endpoint) {
+    endpoints.add(endpoint);
+    NodeManager.getInstance().addAddress(endpoint);
+  }
+
+  private synchronized void release(int group, Endpoint endpoint) {
+    endpoints.remove(endpoint);
+    if (!endpoints.contains(endpoint)) {
+      NodeManager.getInstance().removeAddress(endpoint);
+    }
     requests.remove(settings.groupId(group));
     JraftProcess.release(settings.groupId(group));
     open.remove(group);
@@ -152,14 +160,6 @@ public final class JraftConsensusGroups implements ConsensusGroupFactory {
       throw new StoreException("The Raft log of group " + group + " could not be deleted", e);
     } finally {
       open.remove(group);
-    }
-  }
-
-  @Override
-  public synchronized void close() {
-    if (!closed) {
-      closed = true;
-      NodeManager.getInstance().removeAddress(Address.parse(settings.address()).endpoint());
     }
   }
 }

@@ -16,15 +16,13 @@ import java.util.stream.Stream;
  * @param shares how the groups divide the memory
  * @param peers sends requests to other nodes
  * @param founders initial members of a new group, empty if this node waits to be added
- * @param priority election priority of this node
  */
 record JraftGroupOptions(
     JraftSettings settings,
     int group,
     GroupShares shares,
     PeerTransport peers,
-    Configuration founders,
-    int priority) {
+    Configuration founders) {
 
   private static final int RING_SLOTS = 1024;
   private static final int SENT_AHEAD_MAX = 8;
@@ -55,7 +53,6 @@ record JraftGroupOptions(
     storage.configure(options);
     options.setFsm(machine);
     options.setInitialConf(founders);
-    options.setElectionPriority(priority);
     options.setElectionTimeoutMs((int) settings.electionTimeout().toMillis());
     options.setSnapshotIntervalSecs(0); // Disabled: SnapshotSchedule triggers snapshots instead.
     options.setRpcDefaultTimeout(RPC_TIMEOUT_MS);

@@ -1,6 +1,7 @@
 package dev.vez.adapters.jraft;
 
 import com.alipay.sofa.jraft.conf.Configuration;
+import com.alipay.sofa.jraft.core.Configurations;
 import com.alipay.sofa.jraft.core.ElectionPriority;
 import com.alipay.sofa.jraft.core.ElectionTimers;
 import com.alipay.sofa.jraft.core.NodeImpl;
@@ -36,8 +37,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A group's JRaft node. Its {@link JoinGuard} decides when it can vote or stand for election. It
- * rejects requests with an impossibly high term.
+ * A group's JRaft node. It corrects when JRaft votes and stands for election, and rejects requests
+ * with an impossibly high term.
  */
 final class MemberNode extends NodeImpl {
 
@@ -63,34 +64,20 @@ final class MemberNode extends NodeImpl {
         }
       };
 
-  private final JoinGuard guard;
   private final LongSupplier currentTerm;
   private final Runnable cancelDownload;
   private final AtomicBoolean isDownloading = new AtomicBoolean();
   private final LogThrottle throttle = new LogThrottle();
 
-  /** The index that a candidate must have while this node is held back; 0 if the guard decides. */
+  /** The index that a candidate must have while this node is held back; otherwise 0. */
   private volatile long requiredIndex;
 
   private volatile boolean wasLearner;
 
-  MemberNode(
-      String groupId,
-      PeerId self,
-      JoinGuard guard,
-      LongSupplier currentTerm,
-      Runnable cancelDownload) {
+  MemberNode(String groupId, PeerId self, LongSupplier currentTerm, Runnable cancelDownload) {
     super(groupId, self);
-    this.guard = guard;
     this.currentTerm = currentTerm;
     this.cancelDownload = cancelDownload;
-  }
-
-  /**
-   * Returns the election priority. A joining node gets the priority that never stands for election.
-   */
-  static int electionPriority(JoinGuard guard) {
-    return guard.isWaiting() ? ElectionPriority.NotElected : ElectionPriority.Disabled;
   }
 
   /**
@@ -99,10 +86,7 @@ final class MemberNode extends NodeImpl {
    * entry.
    */
   void holdBack(long appliedIndex) {
-    if (!guard.isWaiting()) {
-      requiredIndex = appliedIndex;
-      guard.hold();
-    }
+    requiredIndex = appliedIndex;
     getServerId().setPriority(ElectionPriority.NotElected);
   }
 
@@ -114,7 +98,7 @@ final class MemberNode extends NodeImpl {
   }
 
   boolean isHeldBack() {
-    return guard.isWaiting();
+    return requiredIndex > 0;
   }
 
   /**
@@ -145,24 +129,38 @@ final class MemberNode extends NodeImpl {
     }
   }
 
+  /**
+   * JRaft grants a pre-vote only to a member of its own configuration, which may be outdated. A
+   * pre-vote changes nothing, so JRaft is asked as if by such a member.
+   */
   @Override
   public Message handlePreVoteRequest(RequestVoteRequest request) {
-    return !mayVoteFor(request) || !hasPlausibleTerms(request)
-        ? noVote(request)
-        : super.handlePreVoteRequest(request);
+    if (!mayVoteFor(request)) {
+      return noVote(request);
+    }
+    Configuration members = Configurations.joint(this);
+    if (members.isEmpty()) {
+      return noVote(request).toBuilder().setGranted(true).build();
+    }
+    boolean isKnown = members.contains(PeerId.parsePeer(request.getServerId()));
+    String candidate = isKnown ? request.getServerId() : members.getPeers().getFirst().toString();
+    Message response =
+        super.handlePreVoteRequest(request.toBuilder().setServerId(candidate).build());
+    if (response instanceof RequestVoteResponse vote && !vote.getGranted()) {
+      Configurations.standAlthoughRemoved(this);
+    }
+    return response;
   }
 
   @Override
   public Message handleRequestVoteRequest(RequestVoteRequest request) {
-    return !mayVoteFor(request) || !hasPlausibleTerms(request)
-        ? noVote(request)
-        : super.handleRequestVoteRequest(request);
+    return mayVoteFor(request) ? super.handleRequestVoteRequest(request) : noVote(request);
   }
 
   @Override
   public @Nullable Message handleTimeoutNowRequest(
       TimeoutNowRequest request, RpcRequestClosure done) {
-    if (guard.isWaiting() || !arePlausible(request.getTerm(), 0)) {
+    if (isHeldBack() || !arePlausible(request.getTerm(), 0)) {
       return TimeoutNowResponse.newBuilder().setTerm(request.getTerm()).setSuccess(false).build();
     }
     return super.handleTimeoutNowRequest(request, done);
@@ -175,7 +173,7 @@ final class MemberNode extends NodeImpl {
             .setPreVote(true)
             .setGroupId(getGroupId())
             .setServerId(getServerId().toString())
-            .setPeerId(Members.peer(founder.nodeId(), founder.address()).toString())
+            .setPeerId(Members.peer(founder).toString())
             .setTerm(1)
             .setLastLogIndex(0)
             .setLastLogTerm(0)
@@ -229,14 +227,15 @@ final class MemberNode extends NodeImpl {
           .setSuccess(false)
           .build();
     }
-    if (guard.isWaiting() && request.getTerm() >= currentTerm.getAsLong()) {
-      guard.noteLeader(request);
-    }
     Message response = appendWhenPossible(() -> super.handleAppendEntriesRequest(request, done));
-    if (guard.isWaiting() && isTaken(response) && guard.took(request)) {
+    long lastIndex = request.getPrevLogIndex() + request.getEntriesCount();
+    if (isHeldBack()
+        && isTaken(response)
+        && lastIndex >= Math.max(requiredIndex, request.getCommittedIndex())) {
       LOG.info("Node {} has caught up with its group and can vote now", getNodeId());
       writeLock.lock();
       try {
+        requiredIndex = 0;
         getServerId().setPriority(ElectionPriority.Disabled);
       } finally {
         writeLock.unlock();
@@ -298,14 +297,8 @@ final class MemberNode extends NodeImpl {
   }
 
   private boolean mayVoteFor(RequestVoteRequest request) {
-    return !guard.isWaiting()
-        || (requiredIndex > 0
-            ? request.getLastLogIndex() >= requiredIndex
-            : guard.allowsVoteFor(request.getLastLogTerm(), request.getLastLogIndex()));
-  }
-
-  private boolean hasPlausibleTerms(RequestVoteRequest request) {
-    return arePlausible(request.getTerm(), request.getLastLogTerm());
+    return arePlausible(request.getTerm(), request.getLastLogTerm())
+        && request.getLastLogIndex() >= requiredIndex;
   }
 
   private boolean arePlausible(long term, long lastLogTerm) {

@@ -12,8 +12,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Converts between the consensus port's members and JRaft's peers. JRaft identifies a peer by its
- * address and an index. The index holds the node ID, so that each configuration in the log contains
- * the node IDs, and a node that comes back with an empty disk and a new ID is a different member.
+ * address and an index. The index holds the node ID. It has only 32 bits, so the incarnation is
+ * part of the host: {@code INCARNATION@HOST}, with tildes for the colons of an IPv6 address.
  */
 final class Members {
 
@@ -26,13 +26,16 @@ final class Members {
     }
   }
 
-  static PeerId peer(long nodeId, String address) {
-    checkNodeId(nodeId);
-    return new PeerId(Address.parse(address).endpoint(), (int) nodeId);
+  static PeerId peer(GroupMember member) {
+    checkNodeId(member.nodeId());
+    Address address = Address.parse(member.address());
+    String host = member.incarnation() + "@" + address.host().replace(':', '~');
+    return new PeerId(host, address.port(), (int) member.nodeId());
   }
 
-  static PeerId peer(GroupMember member) {
-    return peer(member.nodeId(), member.address());
+  /** Returns the address in the text of a peer's endpoint, as {@code host:port}. */
+  static String address(String endpoint) {
+    return endpoint.substring(endpoint.indexOf('@') + 1).replace('~', ':');
   }
 
   static Configuration configuration(List<GroupMember> members) {
@@ -66,6 +69,8 @@ final class Members {
   }
 
   private static GroupMember member(PeerId peer, Role role) {
-    return new GroupMember(peer.getIdx(), peer.getEndpoint().toString(), role);
+    String endpoint = peer.getEndpoint().toString();
+    long incarnation = Long.parseLong(endpoint.substring(0, endpoint.indexOf('@')));
+    return new GroupMember(peer.getIdx(), incarnation, address(endpoint), role);
   }
 }

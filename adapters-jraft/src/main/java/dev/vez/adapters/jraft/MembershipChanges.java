@@ -83,7 +83,7 @@ final class MembershipChanges {
     PeerId voter = Members.find(members.getPeers(), learner.nodeId());
     PeerId current = Members.find(members.getLearners(), learner.nodeId());
     if (voter != null || (current != null && !current.equals(peer))) {
-      return failed("remove node " + learner.nodeId() + " first: it has another role or address");
+      return failed("remove node " + learner.nodeId() + " first: it is another member");
     }
     if (current != null) {
       return CompletableFuture.completedFuture(DONE);
@@ -100,7 +100,7 @@ final class MembershipChanges {
     PeerId current = Members.find(members.getPeers(), voter.nodeId());
     PeerId learner = Members.find(members.getLearners(), voter.nodeId());
     if ((current != null && !current.equals(peer)) || (learner != null && !learner.equals(peer))) {
-      return failed("remove node " + voter.nodeId() + " first: it has another address");
+      return failed("remove node " + voter.nodeId() + " first: it is another member");
     }
     if (current != null) {
       return CompletableFuture.completedFuture(DONE);
@@ -132,9 +132,7 @@ final class MembershipChanges {
 
   /**
    * Adds a voter once it has all entries that exist now. JRaft would also accept a node without any
-   * entry if the log is shorter than the catch-up margin. If that node then stopped before it
-   * received entries, it would not know for whom it may vote, and the leader of a group of one
-   * could not be elected again.
+   * entry if the log is shorter than the catch-up margin.
    */
   private CompletionStage<Status> addPeer(PeerId peer) {
     long wanted = node.getLastLogIndex();
@@ -177,11 +175,11 @@ final class MembershipChanges {
       return RaftNode.ask(done -> node.removePeer(voter, done))
           .thenApply(MembershipChanges::result);
     }
-    if (learner != null) {
-      return RaftNode.ask(done -> node.removeLearners(List.of(learner), done))
-          .thenApply(MembershipChanges::result);
-    }
-    return CompletableFuture.completedFuture(DONE);
+    // For a node that is no member, this changes nothing, but fails while another change is
+    // pending.
+    List<PeerId> learners = List.of(learner == null ? node.getServerId() : learner);
+    return RaftNode.ask(done -> node.removeLearners(learners, done))
+        .thenApply(MembershipChanges::result);
   }
 
   /** Converts JRaft's result of a membership change or leadership transfer. */

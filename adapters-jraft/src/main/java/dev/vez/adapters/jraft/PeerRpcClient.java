@@ -69,7 +69,7 @@ final class PeerRpcClient implements RpcClient {
 
   @Override
   public boolean checkConnection(Endpoint endpoint) {
-    return peers().isConnected(endpoint.toString());
+    return peers().isConnected(Members.address(endpoint.toString()));
   }
 
   /** Always true: a request connects if necessary, and fails if it cannot. */
@@ -155,7 +155,8 @@ final class PeerRpcClient implements RpcClient {
 
   private CompletionStage<PeerResponse> send(
       Endpoint endpoint, Message request, Lane lane, long timeoutMillis) {
-    return peers().ask(endpoint.toString(), lane, RpcMessage.encode(request), timeoutMillis);
+    return peers()
+        .ask(Members.address(endpoint.toString()), lane, RpcMessage.encode(request), timeoutMillis);
   }
 
   private static void tell(InvokeCallback callback, CompletionStage<PeerResponse> response) {

@@ -58,7 +58,7 @@ final class SnapshotDownload extends SnapshotCopier {
   private @Nullable SnapshotReader reader;
 
   /**
-   * @param uri {@code remote://ADDRESS/READER}, from the leader's request
+   * @param uri {@code remote://ENDPOINT/READER}, from the leader's request
    */
   SnapshotDownload(String uri, Snapshots storage, PeerTransport peers, SnapshotCopyMeter meter) {
     this.uri = uri;
@@ -172,7 +172,7 @@ final class SnapshotDownload extends SnapshotCopier {
             .setCount(bytes)
             .setReadPartly(true)
             .build();
-    String leader = uri.substring(REMOTE_SNAPSHOT_URI_SCHEME.length(), slash);
+    String leader = Members.address(uri.substring(REMOTE_SNAPSHOT_URI_SCHEME.length(), slash));
     return peers
         .ask(leader, Lane.ENTRIES, RpcMessage.encode(request), PART_TIMEOUT_MILLIS)
         .toCompletableFuture();

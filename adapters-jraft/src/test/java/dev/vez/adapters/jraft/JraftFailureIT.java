@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.vez.ports.consensus.ChangeResult;
 import dev.vez.ports.consensus.ConsensusGroup;
 import dev.vez.ports.consensus.GroupMember;
+import dev.vez.ports.consensus.Incarnation;
 import dev.vez.ports.consensus.ProposalResult;
 import dev.vez.ports.consensus.ProposalResult.Committed;
 import dev.vez.ports.consensus.ProposalResult.NotLeader;
@@ -51,7 +52,7 @@ class JraftFailureIT {
     nodes = new TestNodes(folder);
     groups = nodes.open(nodes.settings(1).withEntryBytesMax(1024));
     listener = new TestListener();
-    group = groups.open(GROUP, AppliedPosition.NONE, List.of(nodes.voter(1)));
+    group = groups.open(GROUP, AppliedPosition.NONE, new Incarnation(1, List.of(nodes.voter(1))));
   }
 
   @AfterEach
@@ -139,7 +140,7 @@ class JraftFailureIT {
 
   private boolean isOpenAgain() {
     try {
-      group = groups.open(GROUP, AppliedPosition.NONE, List.of(nodes.voter(1)));
+      group = groups.open(GROUP, AppliedPosition.NONE, new Incarnation(1, List.of(nodes.voter(1))));
       return true;
     } catch (IllegalStateException e) {
       return false;
@@ -187,7 +188,10 @@ class JraftFailureIT {
 
   @Test
   void shouldOpenAGroupOnce() {
-    assertThatThrownBy(() -> groups.open(GROUP, AppliedPosition.NONE, List.of(nodes.voter(1))))
+    assertThatThrownBy(
+            () ->
+                groups.open(
+                    GROUP, AppliedPosition.NONE, new Incarnation(1, List.of(nodes.voter(1)))))
         .isInstanceOf(IllegalStateException.class)
         .hasMessageContaining("Group 1 is already open");
   }
@@ -198,7 +202,10 @@ class JraftFailureIT {
     group.stop("stopped by the test");
     Files.delete(groupFolder().resolve("meta").resolve("raft_meta"));
 
-    assertThatThrownBy(() -> groups.open(GROUP, AppliedPosition.NONE, List.of(nodes.voter(1))))
+    assertThatThrownBy(
+            () ->
+                groups.open(
+                    GROUP, AppliedPosition.NONE, new Incarnation(1, List.of(nodes.voter(1)))))
         .isInstanceOf(DamagedStoreException.class)
         .hasMessageContaining("raft_meta");
   }
@@ -209,7 +216,7 @@ class JraftFailureIT {
   void shouldStartAgainThoughItWasKilledBeforeItHadVoted(boolean isFounder) throws IOException {
     List<GroupMember> members =
         isFounder ? List.of(nodes.voter(1), nodes.voter(2)) : List.<GroupMember>of();
-    ConsensusGroup unheard = groups.open(2, AppliedPosition.NONE, members);
+    ConsensusGroup unheard = groups.open(2, AppliedPosition.NONE, new Incarnation(1, members));
     unheard.start(0, new TestListener());
     Path begun = nodes.folder(1).resolve("group-2");
     Conditions.await(
@@ -221,7 +228,7 @@ class JraftFailureIT {
         .doesNotExist();
 
     try (JraftConsensusGroups others = nodes.open(3)) {
-      ConsensusGroup again = others.open(2, AppliedPosition.NONE, members);
+      ConsensusGroup again = others.open(2, AppliedPosition.NONE, new Incarnation(1, members));
       TestListener hearing = new TestListener();
       again.start(0, hearing);
       again.stop("end of the test");
@@ -246,7 +253,7 @@ class JraftFailureIT {
     Files.write(groupFolder().resolve("meta").resolve("raft_meta"), new byte[] {1, 2, 3});
 
     listener = new TestListener();
-    group = groups.open(GROUP, AppliedPosition.NONE, List.of(nodes.voter(1)));
+    group = groups.open(GROUP, AppliedPosition.NONE, new Incarnation(1, List.of(nodes.voter(1))));
     group.start(0, listener);
 
     Conditions.await(() -> !listener.failures().isEmpty());
@@ -264,7 +271,7 @@ class JraftFailureIT {
     damage(groupFolder().resolve("log"), where);
 
     listener = new TestListener();
-    group = groups.open(GROUP, AppliedPosition.NONE, List.of(nodes.voter(1)));
+    group = groups.open(GROUP, AppliedPosition.NONE, new Incarnation(1, List.of(nodes.voter(1))));
     group.start(0, listener);
 
     Conditions.await(() -> !listener.failures().isEmpty());
@@ -281,7 +288,10 @@ class JraftFailureIT {
     group.stop("stopped by the test");
     RocksDbDamage.flipRecordType(groupFolder().resolve("log"), files);
 
-    assertThatThrownBy(() -> groups.open(GROUP, AppliedPosition.NONE, List.of(nodes.voter(1))))
+    assertThatThrownBy(
+            () ->
+                groups.open(
+                    GROUP, AppliedPosition.NONE, new Incarnation(1, List.of(nodes.voter(1)))))
         .isInstanceOf(DamagedStoreException.class)
         .hasMessageContaining("damaged record header");
     assertThatThrownBy(() -> new JraftStoredLog(groupFolder()).read(1, (_, _, _) -> {}))
@@ -309,7 +319,8 @@ class JraftFailureIT {
   @Test
   void shouldNotCountFromOneUnderAStoreThatHoldsMore() {
     for (List<GroupMember> members : List.of(List.of(nodes.voter(1)), List.<GroupMember>of())) {
-      assertThatThrownBy(() -> groups.open(2, new AppliedPosition(7, 1), members))
+      assertThatThrownBy(
+              () -> groups.open(2, new AppliedPosition(7, 1), new Incarnation(1, members)))
           .isInstanceOf(DamagedStoreException.class)
           .hasMessageContaining("had entry 7");
     }
@@ -321,7 +332,9 @@ class JraftFailureIT {
     group.stop("stopped by the test");
 
     listener = new TestListener();
-    group = groups.open(GROUP, new AppliedPosition(1_000, 1), List.of(nodes.voter(1)));
+    group =
+        groups.open(
+            GROUP, new AppliedPosition(1_000, 1), new Incarnation(1, List.of(nodes.voter(1))));
     group.start(1_000, listener);
     Conditions.await(() -> !listener.failures().isEmpty());
 

@@ -7,14 +7,13 @@ import com.google.protobuf.Message;
 import dev.vez.ports.consensus.ChangeResult;
 import dev.vez.ports.consensus.ConsensusGroup;
 import dev.vez.ports.consensus.GroupMember;
+import dev.vez.ports.consensus.Incarnation;
 import dev.vez.ports.consensus.MembershipChange;
 import dev.vez.ports.consensus.MembershipChange.AddLearner;
 import dev.vez.ports.consensus.MembershipChange.AddVoter;
 import dev.vez.ports.consensus.ProposalResult;
 import dev.vez.ports.runtime.Conditions;
 import dev.vez.ports.storage.AppliedPosition;
-import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -71,13 +70,12 @@ class JraftGrowthIT {
 
   /** The leader counts a node as caught up that lacks a few entries. */
   @Test
-  void shouldGetVoteOfSecondVoterThatHasNotCaughtUp() throws IOException {
+  void shouldGetVoteOfSecondVoterThatHasNotCaughtUp() {
     JraftConsensusGroups factory = open(2);
     ConsensusGroup second = start(factory, List.of(), new TestListener());
     isLost = (_, _) -> founder.view().members().size() == 2;
     loseLeadershipWhileAddingSecondVoter();
-    second.stop("killed before it has deleted its marker");
-    writeMarker(founder.view().lastIndex(), founder.view().term());
+    second.stop("killed before it knows that it is a voter");
 
     start(factory, List.of(), new TestListener());
     isLost = (_, _) -> false;
@@ -91,7 +89,7 @@ class JraftGrowthIT {
     change(new AddVoter(nodes.voter(2)));
     JraftConsensusGroups factory = open(3);
     ConsensusGroup learner = start(factory, List.of(), new TestListener());
-    change(new AddLearner(new GroupMember(3, nodes.address(3), GroupMember.Role.LEARNER)));
+    change(new AddLearner(new GroupMember(3, 1, nodes.address(3), GroupMember.Role.LEARNER)));
     Conditions.await(() -> learner.view().members().size() == 3);
     learner.stop("restart as a learner");
     ConsensusGroup third = start(factory, List.of(), new TestListener());
@@ -137,11 +135,6 @@ class JraftGrowthIT {
                 .anyMatch(ProposalResult.Committed.class::isInstance));
   }
 
-  private void writeMarker(long index, long term) throws IOException {
-    Files.writeString(
-        nodes.settings(2).groupFolder(GROUP).resolve("joining"), index + " " + term + "\n");
-  }
-
   private JraftConsensusGroups open(long node) {
     JraftConsensusGroups factory =
         nodes.open(
@@ -157,7 +150,7 @@ class JraftGrowthIT {
 
   private ConsensusGroup start(
       JraftConsensusGroups factory, List<GroupMember> founders, TestListener listener) {
-    ConsensusGroup group = factory.open(GROUP, AppliedPosition.NONE, founders);
+    ConsensusGroup group = factory.open(GROUP, AppliedPosition.NONE, new Incarnation(1, founders));
     groups.add(group);
     group.start(0, listener);
     return group;

@@ -16,6 +16,7 @@ import dev.vez.ports.consensus.ChangeResult;
 import dev.vez.ports.consensus.ConsensusGroup;
 import dev.vez.ports.consensus.GroupMember;
 import dev.vez.ports.consensus.GroupMember.Role;
+import dev.vez.ports.consensus.Incarnation;
 import dev.vez.ports.consensus.MembershipChange;
 import dev.vez.ports.consensus.MembershipChange.AddLearner;
 import dev.vez.ports.consensus.MembershipChange.AddVoter;
@@ -23,7 +24,6 @@ import dev.vez.ports.consensus.MembershipChange.Remove;
 import dev.vez.ports.consensus.ProposalResult.Committed;
 import dev.vez.ports.runtime.Conditions;
 import dev.vez.ports.storage.AppliedPosition;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -60,8 +60,9 @@ class JraftJoinIT {
     nodes = new TestNodes(folder);
     groups1 = nodes.open(nodes.settings(1).withElectionTimeout(ELECTION_TIMEOUT));
     groups2 = nodes.open(nodes.settings(2).withElectionTimeout(ELECTION_TIMEOUT));
-    founder = groups1.open(GROUP, AppliedPosition.NONE, List.of(nodes.voter(1)));
-    joining = groups2.open(GROUP, AppliedPosition.NONE, List.of());
+    founder =
+        groups1.open(GROUP, AppliedPosition.NONE, new Incarnation(1, List.of(nodes.voter(1))));
+    joining = groups2.open(GROUP, AppliedPosition.NONE, new Incarnation(1, List.of()));
     founder.start(0, listener1);
     joining.start(0, listener2);
     Conditions.await(() -> listener1.leaderTerm() > 0);
@@ -77,11 +78,7 @@ class JraftJoinIT {
 
   @Test
   void shouldVoteAndLeadOnceItIsAVoter() {
-    Path marker = nodes.folder(2).resolve("group-" + GROUP).resolve("joining");
-    assertThat(marker).exists();
-
     change(new AddVoter(nodes.voter(2)));
-    assertThat(Files.exists(marker)).isFalse();
 
     assertThat(founder.transferLeadership(2).toCompletableFuture().join())
         .isEqualTo(new ChangeResult.Done());
@@ -108,7 +105,7 @@ class JraftJoinIT {
 
   @Test
   void shouldCountTheNewVoterAlsoWhereItWasALearner() {
-    change(new AddLearner(new GroupMember(2, nodes.address(2), Role.LEARNER)));
+    change(new AddLearner(new GroupMember(2, 1, nodes.address(2), Role.LEARNER)));
     change(new AddVoter(nodes.voter(2)));
 
     // With two voters, both must have the entry.
@@ -151,7 +148,7 @@ class JraftJoinIT {
     Conditions.await(() -> founder.view().lastIndex() > before);
     AppliedPosition applied = new AppliedPosition(founder.view().lastIndex(), term);
 
-    joining = groups2.open(GROUP, applied, List.of());
+    joining = groups2.open(GROUP, applied, new Incarnation(1, List.of()));
     TestListener restarted = new TestListener();
     joining.start(applied.index(), restarted);
 
@@ -172,8 +169,8 @@ class JraftJoinIT {
   @Test
   void shouldNotLetANodeVoteThatHasTakenNothing() {
     JraftConsensusGroups groups3 = nodes.open(3);
-    DeafNode deaf =
-        new DeafNode(nodes.settings(3).groupId(GROUP), Members.peer(3, nodes.address(3)));
+    DeafNode deaf = new DeafNode(nodes.settings(3).groupId(GROUP), Members.peer(nodes.voter(3)));
+    NodeManager.getInstance().addAddress(deaf.getServerId().getEndpoint());
     assertThat(NodeManager.getInstance().add(deaf)).isTrue();
     try {
       var added = founder.changeMembers(new AddVoter(nodes.voter(3))).toCompletableFuture();
@@ -202,7 +199,7 @@ class JraftJoinIT {
 
     ChangeResult moved =
         founder
-            .changeMembers(new AddVoter(new GroupMember(2, "127.0.0.1:9", Role.VOTER)))
+            .changeMembers(new AddVoter(new GroupMember(2, 1, "127.0.0.1:9", Role.VOTER)))
             .toCompletableFuture()
             .join();
 

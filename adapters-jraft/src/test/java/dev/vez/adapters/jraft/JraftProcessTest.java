@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.alipay.sofa.jraft.util.ByteBufferCollector;
 import com.alipay.sofa.jraft.util.Utils;
+import dev.vez.ports.consensus.GroupMember;
 import dev.vez.ports.storage.AppliedPosition;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -51,6 +52,7 @@ class JraftProcessTest {
       JraftConsensusGroups.createLog(
           JraftSettings.of("test", 1, "127.0.0.1:1", Path.of(args[0])),
           1,
+          new GroupMember(1, 1, "127.0.0.1:1", GroupMember.Role.VOTER),
           _ -> new AppliedPosition(1, 1));
       System.out.println("buffer of " + Utils.RAFT_DATA_BUF_SIZE + " bytes");
     }

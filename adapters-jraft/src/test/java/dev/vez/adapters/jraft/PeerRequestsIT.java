@@ -10,6 +10,7 @@ import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteResponse;
 import com.google.protobuf.Message;
 import dev.vez.ports.consensus.ConsensusGroup;
 import dev.vez.ports.consensus.GroupMember;
+import dev.vez.ports.consensus.Incarnation;
 import dev.vez.ports.consensus.ProposalResult;
 import dev.vez.ports.runtime.Conditions;
 import dev.vez.ports.storage.AppliedPosition;
@@ -46,14 +47,17 @@ class PeerRequestsIT {
   }
 
   @Test
-  void shouldVoteOnlyOnceItHasBeenAMember() throws Exception {
+  void shouldVoteBeforeItsLogNamesItButNotForAnEarlierIncarnation() throws Exception {
     ConsensusGroup stranger = start(List.of());
-
-    assertThat(voteFor(2)).isFalse();
+    assertThat(voteFor(2)).isTrue();
     stranger.stop("stopped by the test");
-    stranger = start(List.of());
-    assertThat(voteFor(2)).isFalse();
+    groups.delete(GROUP);
 
+    stranger = groups.open(GROUP, AppliedPosition.NONE, new Incarnation(2, List.of()));
+    stranger.start(0, listener);
+    stranger.whenOpen().toCompletableFuture().join();
+
+    assertThat(voteFor(3)).isFalse();
     stranger.stop("end of the test");
   }
 
@@ -125,7 +129,7 @@ class PeerRequestsIT {
   }
 
   private ConsensusGroup start(List<GroupMember> members) {
-    ConsensusGroup group = groups.open(GROUP, AppliedPosition.NONE, members);
+    ConsensusGroup group = groups.open(GROUP, AppliedPosition.NONE, new Incarnation(1, members));
     group.start(0, listener);
     Conditions.await(() -> answersVotes());
     return group;
@@ -157,7 +161,7 @@ class PeerRequestsIT {
   }
 
   private String peer(long nodeId) {
-    return nodes.address(nodeId) + ":" + nodeId;
+    return Members.peer(nodes.voter(nodeId)).toString();
   }
 
   private Object send(Message request) throws Exception {

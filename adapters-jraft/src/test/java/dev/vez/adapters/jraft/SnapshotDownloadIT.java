@@ -12,6 +12,7 @@ import dev.vez.domain.message.Bytes;
 import dev.vez.ports.consensus.ChangeResult;
 import dev.vez.ports.consensus.ConsensusGroup;
 import dev.vez.ports.consensus.GroupMember;
+import dev.vez.ports.consensus.Incarnation;
 import dev.vez.ports.consensus.MembershipChange.AddLearner;
 import dev.vez.ports.consensus.ProposalResult.Committed;
 import dev.vez.ports.consensus.SnapshotCopy;
@@ -71,14 +72,14 @@ class SnapshotDownloadIT {
     writeStore(1);
     nodes = new TestNodes(folder);
     first = nodes.open(nodes.settings(1), service -> (from, it) -> atLeader(service, from, it));
-    leader = first.open(GROUP, AppliedPosition.NONE, List.of(nodes.voter(1)));
+    leader = first.open(GROUP, AppliedPosition.NONE, new Incarnation(1, List.of(nodes.voter(1))));
     leading.onSnapshot(to -> link(folder, to));
     leader.start(0, leading);
     Conditions.await(() -> leading.leaderTerm() > 0);
     takeSnapshot();
     takeSnapshot(); // Deletes the log before the first snapshot.
     startJoining();
-    var learner = new GroupMember(2, nodes.address(2), GroupMember.Role.LEARNER);
+    var learner = new GroupMember(2, 1, nodes.address(2), GroupMember.Role.LEARNER);
     assertThat(leader.changeMembers(new AddLearner(learner)).toCompletableFuture().join())
         .isEqualTo(new ChangeResult.Done());
     Conditions.await(() -> downloads.size() >= 3);
@@ -182,7 +183,7 @@ class SnapshotDownloadIT {
 
   private void startJoining() {
     second = nodes.open(nodes.settings(2), service -> (from, it) -> atJoining(service, from, it));
-    joining = second.open(GROUP, AppliedPosition.NONE, List.of());
+    joining = second.open(GROUP, AppliedPosition.NONE, new Incarnation(1, List.of()));
     TestListener listener = new TestListener();
     listener.onInstall(
         from -> {

@@ -68,6 +68,10 @@ final class TestNodes {
     shares = new GroupShares(groupsMax);
   }
 
+  InMemoryNetwork network() {
+    return network;
+  }
+
   Path folder(long nodeId) {
     return folder.resolve("node-" + nodeId);
   }
@@ -77,6 +81,6 @@ final class TestNodes {
   }
 
   GroupMember voter(long nodeId) {
-    return new GroupMember(nodeId, address(nodeId), Role.VOTER);
+    return new GroupMember(nodeId, 1, address(nodeId), Role.VOTER);
   }
 }

@@ -10,7 +10,6 @@ import dev.vez.ports.consensus.MembershipChange.AddLearner;
 import dev.vez.ports.consensus.MembershipChange.AddVoter;
 import dev.vez.ports.consensus.MembershipChange.Remove;
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
@@ -18,7 +17,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
-import org.apache.ratis.proto.RaftProtos.CommitInfoProto;
+import java.util.stream.Stream;
 import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
 import org.apache.ratis.protocol.RaftClientReply;
 import org.apache.ratis.protocol.RaftGroupId;
@@ -29,16 +28,13 @@ import org.apache.ratis.protocol.exceptions.NotLeaderException;
 import org.apache.ratis.server.RaftConfiguration;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.RaftServer.Division;
+import org.apache.ratis.server.impl.DirectRequests;
 import org.apache.ratis.server.impl.Followers;
 import org.apache.ratis.server.impl.TransferCancellation;
 import org.apache.ratis.util.ProtoUtils;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Membership changes and leadership transfers of the group. Ratis waits until a new node has caught
- * up before it becomes a member, but promotes a learner to a voter immediately. This class makes
- * learners catch up first as well.
- */
+/** Membership changes and leadership transfers of the group. */
 final class MemberChanges {
 
   /** Runs blocking calls on virtual threads. */
@@ -46,8 +42,6 @@ final class MemberChanges {
       task -> {
         Thread _ = Thread.ofVirtual().name("ratis-change").start(task);
       };
-
-  private static final int CATCH_UP_POLL_MILLIS = 50;
 
   /** The leader rejects proposals during a transfer, so a transfer must not take longer. */
   private static final int TRANSFER_MILLIS_MAX = 10_000;
@@ -57,9 +51,6 @@ final class MemberChanges {
    * why.
    */
   private static final int RATIS_TRANSFER_MILLIS = Integer.MAX_VALUE;
-
-  /** A learner that lags behind by no more than this many entries may become a voter. */
-  private static final long CATCH_UP_ENTRIES = 100;
 
   private final RaftServer server;
   private final RaftGroupId id;
@@ -106,10 +97,8 @@ final class MemberChanges {
     if (current == null || !current.getInfo().isLeader()) {
       return CompletableFuture.completedFuture(new NotLeader());
     }
-    boolean isVoter =
-        Members.of(current.getRaftConf()).stream()
-            .anyMatch(it -> it.nodeId() == nodeId && it.role() == GroupMember.Role.VOTER);
-    if (!isVoter) {
+    GroupMember target = find(Members.of(current.getRaftConf()), nodeId);
+    if (target == null || target.role() != GroupMember.Role.VOTER) {
       return failed("node " + nodeId + " is not a voter");
     }
     TransferLeadershipRequest request =
@@ -118,13 +107,13 @@ final class MemberChanges {
             server.getId(),
             id,
             proposals.nextCallId(),
-            Members.peerId(nodeId),
+            Members.peerId(target),
             RATIS_TRANSFER_MILLIS);
     if (!transferring.compareAndSet(false, true)) {
       return failed("another leadership transfer is in progress");
     }
     return inTime(
-            () -> server.transferLeadershipAsync(request),
+            () -> DirectRequests.submit(server, request),
             Math.min(timeoutMillis, TRANSFER_MILLIS_MAX))
         .whenComplete(
             (_, _) -> {
@@ -166,35 +155,10 @@ final class MemberChanges {
       return failed("an earlier membership change has not been committed yet");
     }
     List<GroupMember> before = Members.of(configuration);
-    Followers.keep(current);
     return switch (change) {
-      case AddLearner(GroupMember learner) -> {
-        if (before.stream().anyMatch(it -> it.nodeId() == learner.nodeId())) {
-          yield before.contains(learner)
-              ? done()
-              : failed(
-                  "node " + learner.nodeId() + " is already a member with another role or address");
-        }
-        yield join(before, learner);
-      }
-      case AddVoter(GroupMember voter) -> {
-        if (before.contains(voter)) {
-          yield done();
-        }
-        boolean known = before.stream().anyMatch(it -> it.nodeId() == voter.nodeId());
-        yield known
-            ? awaitCaughtUp(current, voter.nodeId(), System.nanoTime())
-                .thenCompose(
-                    result ->
-                        result instanceof Done
-                            ? set(before, with(before, voter))
-                            : CompletableFuture.completedFuture(result))
-            : join(before, voter);
-      }
-      case Remove(long nodeId) -> {
-        List<GroupMember> after = without(before, nodeId);
-        yield after.size() == before.size() ? done() : set(before, after);
-      }
+      case AddLearner(GroupMember learner) -> add(current, before, learner);
+      case AddVoter(GroupMember voter) -> add(current, before, voter);
+      case Remove(long nodeId) -> set(current, before, without(before, nodeId));
     };
   }
 
@@ -202,9 +166,26 @@ final class MemberChanges {
    * Adds a new node after checking that it is reachable. Otherwise Ratis would wait for it for more
    * than a minute and reject other membership changes in the meantime.
    */
-  private CompletableFuture<ChangeResult> join(List<GroupMember> before, GroupMember added) {
+  private CompletableFuture<ChangeResult> add(
+      Division current, List<GroupMember> before, GroupMember added) {
+    GroupMember existing = find(before, added.nodeId());
+    if (added.equals(existing)) {
+      return done();
+    }
+    if (existing != null && !existing.equals(added.as(GroupMember.Role.LEARNER))) {
+      return failed("remove node " + added.nodeId() + " first: it is another member");
+    }
+    List<GroupMember> others = without(before, added.nodeId());
+    List<GroupMember> after = Stream.concat(others.stream(), Stream.of(added)).toList();
     return CompletableFuture.supplyAsync(() -> whyNotReady(added), THREADS)
-        .thenCompose(why -> why.isEmpty() ? set(before, with(before, added)) : failed(why));
+        // A learner leaves first. Ratis would promote it however far behind it is, and a leader
+        // that is elected during the promotion would fail to start.
+        .thenCompose(why -> why.isEmpty() ? set(current, before, others) : failed(why))
+        .thenCompose(
+            result ->
+                result instanceof Done
+                    ? set(current, others, after)
+                    : CompletableFuture.completedFuture(result));
   }
 
   /** Asks a node whether it has started its replica. Blocks. Returns an empty string if so. */
@@ -213,13 +194,14 @@ final class MemberChanges {
         .whyNotReady(
             RaftRpcRequestProto.newBuilder()
                 .setRequestorId(server.getId().toByteString())
-                .setReplyId(Members.peerId(added.nodeId()).toByteString())
+                .setReplyId(Members.peerId(added).toByteString())
                 .setRaftGroupId(ProtoUtils.toRaftGroupIdProtoBuilder(id))
                 .build(),
             added.address());
   }
 
-  private CompletableFuture<ChangeResult> set(List<GroupMember> before, List<GroupMember> after) {
+  private CompletableFuture<ChangeResult> set(
+      Division current, List<GroupMember> before, List<GroupMember> after) {
     SetConfigurationRequest request =
         new SetConfigurationRequest(
             proposals.clientId(),
@@ -233,35 +215,16 @@ final class MemberChanges {
                 .setServersInNewConf(Members.peers(after, GroupMember.Role.VOTER))
                 .setListenersInNewConf(Members.peers(after, GroupMember.Role.LEARNER))
                 .build());
-    return inTime(() -> server.setConfigurationAsync(request), timeoutMillis);
+    return inTime(
+        () -> {
+          Followers.prepareChange(current);
+          return DirectRequests.submit(server, request);
+        },
+        timeoutMillis);
   }
 
-  /** Completes once the member has reported a commit index close to the leader's. */
-  private CompletableFuture<ChangeResult> awaitCaughtUp(
-      Division current, long nodeId, long sinceNanos) {
-    if (!current.getInfo().isLeader()) {
-      return failed("this node is no longer the leader");
-    }
-    long committed = current.getRaftLog().getLastCommittedIndex();
-    for (CommitInfoProto info : current.getCommitInfos()) {
-      if (Members.peerId(nodeId).toByteString().equals(info.getServer().getId())
-          && info.getCommitIndex() + CATCH_UP_ENTRIES >= committed) {
-        return done();
-      }
-    }
-    if (System.nanoTime() - sinceNanos > TimeUnit.MILLISECONDS.toNanos(timeoutMillis)) {
-      return failed("node " + nodeId + " has not caught up within " + timeoutMillis + " ms");
-    }
-    return CompletableFuture.completedFuture(nodeId)
-        .thenComposeAsync(
-            node -> awaitCaughtUp(current, node, sinceNanos),
-            CompletableFuture.delayedExecutor(CATCH_UP_POLL_MILLIS, TimeUnit.MILLISECONDS));
-  }
-
-  private static List<GroupMember> with(List<GroupMember> members, GroupMember member) {
-    List<GroupMember> result = new ArrayList<>(without(members, member.nodeId()));
-    result.add(member);
-    return result;
+  private static @Nullable GroupMember find(List<GroupMember> members, long nodeId) {
+    return members.stream().filter(it -> it.nodeId() == nodeId).findAny().orElse(null);
   }
 
   private static List<GroupMember> without(List<GroupMember> members, long nodeId) {

@@ -15,23 +15,32 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Converts between the consensus port's members and Ratis peers. Ratis calls a learner a listener.
+ * A peer ID has the form {@code NODE-INCARNATION}.
  */
 final class Members {
 
   private Members() {}
 
-  static RaftPeerId peerId(long nodeId) {
-    return RaftPeerId.valueOf(Long.toString(nodeId));
+  static RaftPeerId peerId(long nodeId, long incarnation) {
+    return RaftPeerId.valueOf(nodeId + "-" + incarnation);
   }
 
-  /** Returns the node ID of a peer, or 0 for null. */
+  static RaftPeerId peerId(GroupMember member) {
+    return peerId(member.nodeId(), member.incarnation());
+  }
+
+  /**
+   * Returns the node ID of a peer, or 0 for null.
+   *
+   * @throws IllegalArgumentException if the peer ID is malformed
+   */
   static long nodeId(@Nullable RaftPeerId peer) {
-    return peer == null ? 0 : Long.parseLong(peer.toString());
+    return peer == null ? 0 : Long.parseLong(peer.toString().split("-", 2)[0]);
   }
 
   static RaftPeer peer(GroupMember member) {
     return RaftPeer.newBuilder()
-        .setId(peerId(member.nodeId()))
+        .setId(peerId(member))
         .setAddress(member.address())
         .setStartupRole(
             switch (member.role()) {
@@ -74,7 +83,8 @@ final class Members {
       Map<Long, GroupMember> members, Collection<RaftPeer> peers, GroupMember.Role role) {
     for (RaftPeer peer : peers) {
       long nodeId = nodeId(peer.getId());
-      members.put(nodeId, new GroupMember(nodeId, peer.getAddress(), role));
+      long incarnation = Long.parseLong(peer.getId().toString().split("-", 2)[1]);
+      members.put(nodeId, new GroupMember(nodeId, incarnation, peer.getAddress(), role));
     }
   }
 }

@@ -19,6 +19,7 @@ import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotReplyProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotResult;
 import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
@@ -31,9 +32,11 @@ import org.apache.ratis.rpc.RpcType;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.RaftServerRpc;
 import org.apache.ratis.server.ServerFactory;
+import org.apache.ratis.server.impl.Followers;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.apache.ratis.thirdparty.com.google.protobuf.MessageLite;
 import org.apache.ratis.thirdparty.com.google.protobuf.Parser;
+import org.apache.ratis.util.ProtoUtils;
 
 /**
  * Lets Ratis send its requests over Vez's existing peer transport. {@link PeerRequests} answers
@@ -84,20 +87,22 @@ public final class PeerRaftRpc implements RpcType {
 
     @Override
     public RaftServerRpc newRaftServerRpc(RaftServer server) {
-      return new Requests(peers, snapshotTimeoutMillis);
+      return new Requests(server, peers, snapshotTimeoutMillis);
     }
   }
 
   /** Sends requests, and waits for the responses. */
   static final class Requests implements RaftServerRpc {
 
+    private final RaftServer server;
     private final PeerTransport peers;
     private final long snapshotTimeoutMillis;
 
-    /** Keyed by node ID. */
+    /** Keyed by peer ID. */
     private final Map<ByteString, String> addresses = new ConcurrentHashMap<>();
 
-    private Requests(PeerTransport peers, long snapshotTimeoutMillis) {
+    private Requests(RaftServer server, PeerTransport peers, long snapshotTimeoutMillis) {
+      this.server = server;
       this.peers = peers;
       this.snapshotTimeoutMillis = snapshotTimeoutMillis;
     }
@@ -132,17 +137,19 @@ public final class PeerRaftRpc implements RpcType {
     @Override
     public InstallSnapshotReplyProto installSnapshot(InstallSnapshotRequestProto request)
         throws IOException {
-      boolean isFirstOrLast =
-          request.getSnapshotChunk().getRequestIndex() == 0 || request.getSnapshotChunk().getDone();
+      RaftRpcRequestProto header = request.getServerRequest();
       try {
-        return send(
-            Kind.SNAPSHOT,
-            request.getServerRequest(),
-            // The follower would write and sync the members again for every part.
-            isFirstOrLast
-                ? request
-                : request.toBuilder().clearLastRaftConfigurationLogEntryProto().build(),
-            InstallSnapshotReplyProto.parser());
+        InstallSnapshotReplyProto reply =
+            send(Kind.SNAPSHOT, header, request, InstallSnapshotReplyProto.parser());
+        if (reply.getResult() != InstallSnapshotResult.ALREADY_INSTALLED) {
+          return reply;
+        }
+        // Ratis sends its snapshot to each node that it adds, and stops only after a failure.
+        Followers.skipSnapshot(
+            server.getDivision(ProtoUtils.toRaftGroupId(header.getRaftGroupId())), request);
+        return reply.toBuilder()
+            .setServerReply(reply.getServerReply().toBuilder().setSuccess(false))
+            .build();
       } catch (IOException failure) {
         LockSupport.parkNanos(SNAPSHOT_PAUSE_NANOS);
         throw failure;
@@ -157,7 +164,10 @@ public final class PeerRaftRpc implements RpcType {
         return "";
       } catch (IOException failure) {
         return "node %s at %s is not ready: %s"
-            .formatted(RaftPeerId.valueOf(request.getReplyId()), address, failure.getMessage());
+            .formatted(
+                Members.nodeId(RaftPeerId.valueOf(request.getReplyId())),
+                address,
+                failure.getMessage());
       }
     }
 

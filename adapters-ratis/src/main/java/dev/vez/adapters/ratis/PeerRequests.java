@@ -12,6 +12,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.locks.LockSupport;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotReplyProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
@@ -22,16 +23,20 @@ import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
 import org.apache.ratis.proto.RaftProtos.StartLeaderElectionRequestProto;
 import org.apache.ratis.protocol.RaftGroupId;
+import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.protocol.exceptions.GroupMismatchException;
 import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.impl.ReceivedMembers;
 import org.apache.ratis.server.impl.SnapshotReadiness;
+import org.apache.ratis.server.impl.Votes;
 import org.apache.ratis.thirdparty.com.google.protobuf.MessageLite;
 import org.apache.ratis.util.ProtoUtils;
 
 /**
  * Passes requests from other nodes to Ratis. Rejects requests with a forged sender, which would let
- * one node vote on behalf of another. Also rejects impossibly high terms, and snapshots for a
- * replica that is still starting: {@link SnapshotReadiness} explains why.
+ * one node vote on behalf of another. Also rejects requests for another incarnation, impossibly
+ * high terms, and snapshots for a replica that is still starting: {@link SnapshotReadiness}
+ * explains why.
  */
 record PeerRequests(Map<RaftGroupId, RatisConsensusGroup> open) implements PeerService {
 
@@ -51,12 +56,12 @@ record PeerRequests(Map<RaftGroupId, RatisConsensusGroup> open) implements PeerS
             vote.getServerRequest(),
             vote.getCandidateTerm(),
             vote.getCandidateLastEntry().getTerm());
-        yield answer(() -> server(vote.getServerRequest()).requestVote(vote));
+        yield answer(() -> Votes.answer(replica(vote.getServerRequest()).intactDivision(), vote));
       }
       case ENTRIES -> {
         var append = RaftMessage.decode(AppendEntriesRequestProto.parser(), request);
         check(caller, append.getServerRequest(), append.getLeaderTerm(), lastTerm(append));
-        yield answer(() -> server(append.getServerRequest()).appendEntries(append));
+        yield answer(() -> append(append));
       }
       case SNAPSHOT -> {
         var part = RaftMessage.decode(InstallSnapshotRequestProto.parser(), request);
@@ -90,6 +95,19 @@ record PeerRequests(Map<RaftGroupId, RatisConsensusGroup> open) implements PeerS
     };
   }
 
+  /**
+   * Ratis appends entries after it has released its lock. A vote in between ignores them, so they
+   * must not count towards a commit in the old term.
+   */
+  private AppendEntriesReplyProto append(AppendEntriesRequestProto request) throws IOException {
+    RaftServer.Division division = division(request.getServerRequest());
+    AppendEntriesReplyProto reply = ReceivedMembers.append(division, request);
+    if (reply.getServerReply().getSuccess() && !Votes.isInTerm(division, request.getLeaderTerm())) {
+      throw new IOException("the term has ended");
+    }
+    return reply;
+  }
+
   /** The leader sends the next part after the response, so a late response limits the rate. */
   private InstallSnapshotReplyProto install(InstallSnapshotRequestProto request)
       throws IOException {
@@ -102,7 +120,8 @@ record PeerRequests(Map<RaftGroupId, RatisConsensusGroup> open) implements PeerS
         .forEach(each -> LockSupport.parkNanos(meter.received(each.getData().size())));
     boolean isTaken = false;
     try {
-      InstallSnapshotReplyProto reply = server(request.getServerRequest()).installSnapshot(request);
+      InstallSnapshotReplyProto reply =
+          ReceivedMembers.install(division(request.getServerRequest()), request);
       isTaken = reply.getResult() == InstallSnapshotResult.SUCCESS;
       return reply;
     } finally {
@@ -143,6 +162,9 @@ record PeerRequests(Map<RaftGroupId, RatisConsensusGroup> open) implements PeerS
     if (replica == null) {
       throw new GroupMismatchException(groupOf(request) + " not found on this node");
     }
+    if (!replica.server().getId().toByteString().equals(request.getReplyId())) {
+      throw new GroupMismatchException("this node has another incarnation of " + groupOf(request));
+    }
     return replica;
   }
 
@@ -151,7 +173,7 @@ record PeerRequests(Map<RaftGroupId, RatisConsensusGroup> open) implements PeerS
   }
 
   private void check(long caller, RaftRpcRequestProto header, long term, long lastLogTerm) {
-    if (!Members.peerId(caller).toByteString().equals(header.getRequestorId())) {
+    if (Members.nodeId(RaftPeerId.valueOf(header.getRequestorId())) != caller) {
       throw new IllegalArgumentException(
           "A request from node "
               + caller

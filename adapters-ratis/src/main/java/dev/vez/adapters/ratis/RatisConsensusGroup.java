@@ -38,8 +38,10 @@ import org.apache.ratis.protocol.SnapshotManagementRequest;
 import org.apache.ratis.server.DivisionInfo;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.impl.Candidacy;
+import org.apache.ratis.server.impl.DirectRequests;
 import org.apache.ratis.server.impl.FailedUpdaters;
 import org.apache.ratis.server.impl.Followers;
+import org.apache.ratis.server.impl.Votes;
 import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.server.raftlog.segmented.LogWriters;
 import org.apache.ratis.statemachine.SnapshotInfo;
@@ -75,7 +77,6 @@ final class RatisConsensusGroup implements ConsensusGroup {
   private final RatisSettings.Limits limits;
   private final List<GroupMember> initialMembers;
   private final long loggedIndex;
-  private final JoinGuard joining;
   private final SnapshotCopyMeter meter;
   private final Runnable onStopped;
   private final PendingProposals proposals;
@@ -111,7 +112,6 @@ final class RatisConsensusGroup implements ConsensusGroup {
       RatisSettings settings,
       List<GroupMember> initialMembers,
       long loggedIndex,
-      JoinGuard joining,
       SnapshotCopyMeter meter,
       Runnable onStopped) {
     this.server = server;
@@ -121,7 +121,6 @@ final class RatisConsensusGroup implements ConsensusGroup {
     this.limits = settings.limits();
     this.initialMembers = initialMembers;
     this.loggedIndex = loggedIndex;
-    this.joining = joining;
     this.meter = meter;
     this.onStopped = onStopped;
     this.proposals = new PendingProposals(timing.proposalTimeoutMillis());
@@ -138,6 +137,15 @@ final class RatisConsensusGroup implements ConsensusGroup {
   /** Blocks while Ratis is starting the division. */
   void awaitOpening() {
     opening.join();
+  }
+
+  /** Returns the division once its log has been checked, and may therefore be used for votes. */
+  RaftServer.Division intactDivision() throws IOException {
+    RaftServer.Division current = division();
+    if (current == null || failed.get()) {
+      throw new IOException("this replica is not open");
+    }
+    return current;
   }
 
   SnapshotCopyMeter meter() {
@@ -191,8 +199,7 @@ final class RatisConsensusGroup implements ConsensusGroup {
       if (current.getInfo().getLeaderId() != null) {
         reopenings.set(0);
       }
-      lookAtJoining(current);
-      Followers.admit(current);
+      Votes.admit(current);
       Followers.noteLevel(current);
       Set<RaftPeerId> before = unsupplied;
       unsupplied = Followers.unsupplied(current);
@@ -203,13 +210,6 @@ final class RatisConsensusGroup implements ConsensusGroup {
       }
     } catch (RuntimeException | Error e) {
       LOG.warn("Group {}: periodic maintenance failed, will retry", name, e);
-    }
-  }
-
-  private void lookAtJoining(RaftServer.@Nullable Division current) {
-    RatisStateMachine currentMachine = machine;
-    if (current != null && currentMachine != null) {
-      joining.check(current, currentMachine.getLastAppliedTermIndex());
     }
   }
 
@@ -308,7 +308,7 @@ final class RatisConsensusGroup implements ConsensusGroup {
             timing.changeTimeoutMillis(),
             1);
     return MemberChanges.inTime(
-        () -> server.snapshotManagementAsync(request), timing.changeTimeoutMillis());
+        () -> DirectRequests.submit(server, request), timing.changeTimeoutMillis());
   }
 
   @Override
@@ -411,8 +411,7 @@ final class RatisConsensusGroup implements ConsensusGroup {
             .build();
     try {
       var _ =
-          server
-              .submitClientRequestAsync(request)
+          DirectRequests.submit(server, request)
               .whenComplete((reply, failure) -> onReply(callId, reply, failure));
     } catch (IOException | RuntimeException e) {
       proposals.failed(callId, e);
@@ -449,10 +448,7 @@ final class RatisConsensusGroup implements ConsensusGroup {
                         new DamagedStoreException(
                             "The end of the Raft log of group " + name + " is missing"));
                   } else {
-                    // Do this now. Before the next periodic check, the node may be added and asked
-                    // to lead.
                     allowCandidacy();
-                    lookAtJoining(divisionThatSpeaks());
                     whenOpen.complete(null);
                   }
                   return null;
@@ -466,7 +462,7 @@ final class RatisConsensusGroup implements ConsensusGroup {
 
   private void allowCandidacy() {
     RaftServer.Division opened = divisionThatSpeaks();
-    if (opened != null && !joining.isWaiting()) {
+    if (opened != null) {
       Candidacy.hold(opened, false);
     }
   }
@@ -601,7 +597,6 @@ final class RatisConsensusGroup implements ConsensusGroup {
         // Until the log has been checked: a node that leads alone would otherwise add entries to
         // it.
         Candidacy.hold(current, loggedIndex > 0);
-        joining.beforeStart(current);
       }
     }
 

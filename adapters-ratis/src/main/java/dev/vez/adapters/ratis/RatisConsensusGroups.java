@@ -3,6 +3,7 @@ package dev.vez.adapters.ratis;
 import dev.vez.ports.consensus.ConsensusGroup;
 import dev.vez.ports.consensus.ConsensusGroupFactory;
 import dev.vez.ports.consensus.GroupMember;
+import dev.vez.ports.consensus.Incarnation;
 import dev.vez.ports.consensus.SnapshotCopyMeter;
 import dev.vez.ports.limit.GroupShares;
 import dev.vez.ports.peers.PeerService;
@@ -17,7 +18,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
@@ -46,9 +46,6 @@ public final class RatisConsensusGroups implements ConsensusGroupFactory {
     MetricRegistries.global().addReporterRegistration(_ -> {}, _ -> {});
   }
 
-  /** Suffix of the marker file of a {@link JoinGuard}. */
-  private static final String JOINING = ".joining";
-
   private final RatisSettings settings;
   private final PeerTransport peers;
   private final GroupShares shares;
@@ -68,7 +65,7 @@ public final class RatisConsensusGroups implements ConsensusGroupFactory {
     this.shares = shares;
   }
 
-  private RaftServer startServer(RatisSettings share) {
+  private RaftServer startServer(RatisSettings share, long incarnation) {
     Path folder = settings.folder().toAbsolutePath().normalize();
     RaftProperties properties = RatisProperties.of(share);
     try {
@@ -76,7 +73,7 @@ public final class RatisConsensusGroups implements ConsensusGroupFactory {
       RatisProperties.setFolder(properties, folder.resolve("none").toFile());
       RaftServer server =
           RaftServer.newBuilder()
-              .setServerId(Members.peerId(settings.nodeId()))
+              .setServerId(Members.peerId(settings.nodeId(), incarnation))
               .setStateMachineRegistry(id -> replica(id).newStateMachine())
               .setProperties(properties)
               .setParameters(
@@ -95,15 +92,18 @@ public final class RatisConsensusGroups implements ConsensusGroupFactory {
    * after the last entry of this state, and this node is the only member.
    *
    * @param group number of the group; its folder must not exist
-   * @param address address of this node for other nodes
+   * @param self this replica, as a voter
    * @param checkpoint copies the state to a folder that does not exist, and returns its position
    */
   public static void createLog(
-      RatisSettings settings, int group, String address, Function<Path, AppliedPosition> checkpoint)
+      RatisSettings settings,
+      int group,
+      GroupMember self,
+      Function<Path, AppliedPosition> checkpoint)
       throws IOException {
     FirstSnapshot.create(
         settings.folder().resolve(groupId(settings.clusterId(), group).getUuid().toString()),
-        Members.peer(new GroupMember(settings.nodeId(), address, GroupMember.Role.VOTER)),
+        Members.peer(self),
         checkpoint);
   }
 
@@ -119,21 +119,18 @@ public final class RatisConsensusGroups implements ConsensusGroupFactory {
    */
   @Override
   public synchronized ConsensusGroup open(
-      int group, AppliedPosition logged, List<GroupMember> initialMembers) {
+      int group, AppliedPosition logged, Incarnation incarnation) {
     RaftGroupId id = groupId(settings.clusterId(), group);
     requireClosed(group);
-    boolean hasLog = requireLog(logged, id);
-    boolean joins = !hasLog && initialMembers.isEmpty();
-    JoinGuard guard = JoinGuard.of(path(id, JOINING), joins);
+    requireLog(logged, id);
     RatisSettings share = settings.shareOf(group, shares);
     RatisConsensusGroup opened =
         new RatisConsensusGroup(
-            startServer(share),
+            startServer(share, incarnation.id()),
             group,
             share,
-            List.copyOf(initialMembers),
+            incarnation.founders(),
             logged.index(),
-            guard,
             meter.forReplica(),
             () -> open.remove(id));
     open.put(id, opened);
@@ -154,7 +151,6 @@ public final class RatisConsensusGroups implements ConsensusGroupFactory {
         SnapshotFiles.sync(settings.folder());
         SnapshotFiles.delete(deleted);
       }
-      Files.deleteIfExists(path(id, JOINING));
     } catch (IOException e) {
       throw new StoreException("The Raft log of group " + group + " could not be deleted", e);
     }
@@ -182,19 +178,15 @@ public final class RatisConsensusGroups implements ConsensusGroupFactory {
    * Checks that the log exists if it ever had entries. Otherwise Ratis would start a new log at
    * index 1, whose entries the store would skip as already applied. The node would also vote as if
    * it had never acknowledged an entry.
-   *
-   * @return whether there is a log
    */
-  private boolean requireLog(AppliedPosition logged, RaftGroupId id) {
+  private void requireLog(AppliedPosition logged, RaftGroupId id) {
     Path log = path(id, "").resolve("current");
     try {
       Files.createDirectories(settings.folder());
-      boolean hasLog = !SnapshotFiles.list(log).isEmpty();
-      if (logged.index() > 0 && !hasLog) {
+      if (logged.index() > 0 && SnapshotFiles.list(log).isEmpty()) {
         throw new DamagedStoreException(
             "The Raft log in " + log + " is missing; it had entry " + logged.index());
       }
-      return hasLog;
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

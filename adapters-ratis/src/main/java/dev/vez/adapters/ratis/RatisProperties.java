@@ -22,6 +22,9 @@ final class RatisProperties {
   /** Upper bound for the metadata that Ratis adds to an entry in its log. */
   private static final int ENTRY_OVERHEAD_BYTES = 64 * 1024;
 
+  /** How many entries a new member may lag behind the leader while new entries keep arriving. */
+  private static final int CATCH_UP_ENTRIES = 16;
+
   /** How long a leader waits after failing to reach a follower. */
   private static final int RETRY_MILLIS = 100;
 
@@ -70,7 +73,7 @@ final class RatisProperties {
         millis(
             10 * settings.timing().electionTimeoutMillis()
                 + 2 * settings.timing().snapshotTimeoutMillis()));
-    RaftServerConfigKeys.setStagingCatchupGap(properties, 100);
+    RaftServerConfigKeys.setStagingCatchupGap(properties, CATCH_UP_ENTRIES);
     // Each call has a unique ID, so the cache never has a hit.
     RaftServerConfigKeys.RetryCache.setExpiryTime(properties, millis(1_000));
   }

@@ -34,7 +34,7 @@ class RatisConsensusGroupIT extends ConsensusGroupContract {
 
   @Override
   protected List<GroupMember> initialMembers() {
-    return List.of(new GroupMember(1, nodes.address(1), GroupMember.Role.VOTER));
+    return List.of(new GroupMember(1, 1, nodes.address(1), GroupMember.Role.VOTER));
   }
 
   @AfterEach

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.vez.ports.consensus.ChangeResult;
 import dev.vez.ports.consensus.ConsensusGroup;
 import dev.vez.ports.consensus.GroupMember;
+import dev.vez.ports.consensus.Incarnation;
 import dev.vez.ports.consensus.ProposalResult;
 import dev.vez.ports.peers.PeerResponse;
 import dev.vez.ports.runtime.Conditions;
@@ -169,7 +170,9 @@ class RatisFailureIT {
 
     group.stop("stopped by the test");
 
-    assertThatCode(() -> opened.add(groups.open(GROUP, AppliedPosition.NONE, List.of())))
+    assertThatCode(
+            () ->
+                opened.add(groups.open(GROUP, AppliedPosition.NONE, new Incarnation(1, List.of()))))
         .doesNotThrowAnyException();
   }
 
@@ -203,13 +206,13 @@ class RatisFailureIT {
 
     Conditions.await(() -> listener.entries.equals(List.of("of 0")));
     Conditions.await(() -> other.entries.equals(List.of("of 1")));
-    assertThatThrownBy(() -> groups.open(0, AppliedPosition.NONE, List.of()))
+    assertThatThrownBy(() -> groups.open(0, AppliedPosition.NONE, new Incarnation(1, List.of())))
         .hasMessageContaining("Group 0 is already open");
   }
 
   @Test
   void shouldWaitToBeAddedWhereItHasNoMembers() {
-    ConsensusGroup group = groups.open(GROUP, AppliedPosition.NONE, List.of());
+    ConsensusGroup group = groups.open(GROUP, AppliedPosition.NONE, new Incarnation(1, List.of()));
     opened.add(group);
     group.start(0, listener);
 
@@ -286,8 +289,8 @@ class RatisFailureIT {
         .setCandidateTerm(term)
         .setServerRequest(
             RaftRpcRequestProto.newBuilder()
-                .setRequestorId(Members.peerId(2).toByteString())
-                .setReplyId(Members.peerId(1).toByteString())
+                .setRequestorId(Members.peerId(2, 1).toByteString())
+                .setReplyId(Members.peerId(1, 1).toByteString())
                 .setRaftGroupId(
                     ProtoUtils.toRaftGroupIdProtoBuilder(
                         RatisConsensusGroups.groupId(nodes.settings(1).clusterId(), GROUP))))
@@ -311,7 +314,7 @@ class RatisFailureIT {
     }
 
     for (List<GroupMember> members : List.of(nodes.voters(1), List.<GroupMember>of())) {
-      assertThatThrownBy(() -> groups.open(GROUP, applied, members))
+      assertThatThrownBy(() -> groups.open(GROUP, applied, new Incarnation(1, members)))
           .isInstanceOf(DamagedStoreException.class)
           .hasMessageContaining("had entry " + applied.index());
     }
@@ -377,7 +380,7 @@ class RatisFailureIT {
 
   private Throwable failureOf(AppliedPosition applied) {
     CallbackListener next = new CallbackListener();
-    ConsensusGroup group = groups.open(GROUP, applied, nodes.voters(1));
+    ConsensusGroup group = groups.open(GROUP, applied, new Incarnation(1, nodes.voters(1)));
     opened.add(group);
     group.start(applied.index(), next);
     Conditions.await(() -> next.failure != null);
@@ -443,13 +446,13 @@ class RatisFailureIT {
   private ConsensusGroup startBesideOneThatStops() {
     List<GroupMember> voters =
         List.of(
-            new GroupMember(1, nodes.address(1), GroupMember.Role.VOTER),
-            new GroupMember(2, nodes.address(2), GroupMember.Role.VOTER));
-    ConsensusGroup group = groups.open(GROUP, AppliedPosition.NONE, voters);
+            new GroupMember(1, 1, nodes.address(1), GroupMember.Role.VOTER),
+            new GroupMember(2, 1, nodes.address(2), GroupMember.Role.VOTER));
+    ConsensusGroup group = groups.open(GROUP, AppliedPosition.NONE, new Incarnation(1, voters));
     opened.add(group);
     group.start(0, listener);
     try (RatisConsensusGroups others = nodes.open(2)) {
-      ConsensusGroup other = others.open(GROUP, AppliedPosition.NONE, voters);
+      ConsensusGroup other = others.open(GROUP, AppliedPosition.NONE, new Incarnation(1, voters));
       other.start(0, new CallbackListener());
       Conditions.await(() -> listener.leaderNodeId.get() > 0 && hasEntries());
       other.stop("stopped by the test");
@@ -459,10 +462,7 @@ class RatisFailureIT {
 
   private ConsensusGroup startAndLead(int number, CallbackListener to) {
     ConsensusGroup group =
-        groups.open(
-            number,
-            AppliedPosition.NONE,
-            List.of(new GroupMember(1, nodes.address(1), GroupMember.Role.VOTER)));
+        groups.open(number, AppliedPosition.NONE, new Incarnation(1, nodes.voters(1)));
     opened.add(group);
     group.start(0, to);
     Conditions.await(() -> to.leaderTerm.get() > 0);

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.vez.ports.consensus.ConsensusGroup;
 import dev.vez.ports.consensus.GroupMember;
+import dev.vez.ports.consensus.Incarnation;
 import dev.vez.ports.consensus.ProposalResult;
 import dev.vez.ports.runtime.Conditions;
 import dev.vez.ports.storage.AppliedPosition;
@@ -35,7 +36,9 @@ class RatisFollowerMemoryIT {
     List<CallbackListener> listeners = List.of(new CallbackListener(), new CallbackListener());
     List<RatisConsensusGroups> servers = List.of(nodes.open(1), nodes.open(2));
     List<ConsensusGroup> members =
-        servers.stream().map(each -> each.open(GROUP, AppliedPosition.NONE, voters)).toList();
+        servers.stream()
+            .map(each -> each.open(GROUP, AppliedPosition.NONE, new Incarnation(1, voters)))
+            .toList();
     CountDownLatch mayApply = new CountDownLatch(1);
     try {
       for (int i = 0; i < 2; i++) {

@@ -8,6 +8,7 @@ import org.apache.ratis.server.impl.Candidacy;
 import org.apache.ratis.server.impl.FailedUpdaters;
 import org.apache.ratis.server.impl.Followers;
 import org.apache.ratis.server.impl.SnapshotReadiness;
+import org.apache.ratis.server.impl.Votes;
 import org.apache.ratis.server.raftlog.segmented.LogWriters;
 import org.apache.ratis.statemachine.impl.BaseStateMachine;
 import org.apache.ratis.util.ExitUtils;
@@ -43,7 +44,8 @@ class RatisInternalsTest {
         FailedUpdaters.class,
         Followers.class,
         LogWriters.class,
-        SnapshotReadiness.class
+        SnapshotReadiness.class,
+        Votes.class
       })
   void shouldFindAllPrivateMembers(Class<?> user) {
     assertThatCode(() -> Class.forName(user.getName()))

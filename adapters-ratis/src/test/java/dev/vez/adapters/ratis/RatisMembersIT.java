@@ -6,14 +6,13 @@ import dev.vez.ports.consensus.ChangeResult;
 import dev.vez.ports.consensus.ConsensusGroup;
 import dev.vez.ports.consensus.GroupMember;
 import dev.vez.ports.consensus.GroupMember.Role;
+import dev.vez.ports.consensus.Incarnation;
 import dev.vez.ports.consensus.MembershipChange;
 import dev.vez.ports.consensus.ProposalResult;
 import dev.vez.ports.runtime.Conditions;
 import dev.vez.ports.storage.AppliedPosition;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -22,7 +21,6 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Predicate;
-import java.util.stream.Stream;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.server.RaftServer;
@@ -142,7 +140,7 @@ class RatisMembersIT {
     change(new MembershipChange.AddVoter(member(2, Role.VOTER)));
     change(new MembershipChange.AddVoter(member(3, Role.VOTER)));
 
-    LostSenders.lose(servers.getFirst().division(GROUP), Members.peerId(3));
+    LostSenders.lose(servers.getFirst().division(GROUP), Members.peerId(3, 1));
 
     propose("an entry");
     Conditions.await(() -> third.entries.contains("an entry"));
@@ -184,7 +182,7 @@ class RatisMembersIT {
     refuseEntries(3, request -> !request.getInitializing());
     change(new MembershipChange.AddVoter(member(3, Role.VOTER)));
     propose("an entry");
-    LostSenders.lose(servers.getFirst().division(GROUP), Members.peerId(3));
+    LostSenders.lose(servers.getFirst().division(GROUP), Members.peerId(3, 1));
     Conditions.await(() -> third.entries.contains("an entry"));
     CodeInjectionForTesting.remove(ENTRIES);
     RaftServer.Division joined = servers.getLast().division(GROUP);
@@ -195,40 +193,12 @@ class RatisMembersIT {
     Conditions.await(() -> second.leaderTerm.get() > 0 || third.leaderTerm.get() > 0);
   }
 
-  /** The first configuration in the log names only this node. */
-  @Test
-  @Tag("ci")
-  void shouldNotLeadAloneWhereItCopiesTheLogOfTheGroupThatItFounded() throws IOException {
-    proposeMoreThanIsSentAtATime();
-    open(2, List.of(), new CallbackListener());
-    change(new MembershipChange.AddVoter(member(2, Role.VOTER)));
-    ConsensusGroup leader = members.getLast();
-    Conditions.await(
-        () -> {
-          // On a busy machine, a transfer can fail, or the leadership can return.
-          var _ = members.getFirst().transferLeadership(2).toCompletableFuture().join();
-          return removes(leader, 1);
-        });
-    end(0);
-    nodes.replace(1);
-    joinAndEndWithTheFirstEntriesOnly(1);
-
-    CallbackListener back = new CallbackListener();
-    open(1, List.of(), back);
-    RaftServer.Division restarted = servers.getLast().division(GROUP);
-    Conditions.await(() -> !restarted.getInfo().isFollower());
-    CodeInjectionForTesting.remove(ENTRIES);
-
-    Conditions.await(() -> back.entries.contains("entry 199") && back.leaderNodeId.get() == 2);
-    Conditions.await(() -> !hasJoiningMarker(1));
-  }
-
   /**
    * Its log named the first member only after the restart, so it could not stand for election then.
    */
   @Test
   @Tag("ci")
-  void shouldStandForElectionAfterItWasLetInOnlyToVote() throws IOException {
+  void shouldStandForElectionAfterItRestartedWhileItJoined() throws IOException {
     proposeMoreThanIsSentAtATime();
     joinAndEndWithTheFirstEntriesOnly(2);
     CodeInjectionForTesting.remove(ENTRIES);
@@ -240,8 +210,6 @@ class RatisMembersIT {
     change(new MembershipChange.AddVoter(member(3, Role.VOTER)));
     CallbackListener second = new CallbackListener();
     open(2, List.of(), second);
-    RaftServer.Division late = servers.getLast().division(GROUP);
-    Conditions.await(() -> late.getInfo().getLifeCycleState() == LifeCycle.State.RUNNING);
     change(new MembershipChange.AddVoter(member(2, Role.VOTER)));
     propose("the last entry");
     Conditions.await(() -> second.entries.contains("the last entry"));
@@ -293,7 +261,7 @@ class RatisMembersIT {
     CodeInjectionForTesting.put(
         ENTRIES,
         (self, _, args) -> {
-          if (self.equals(Members.peerId(node))
+          if (self.equals(Members.peerId(node, 1))
               && which.test((AppendEntriesRequestProto) args[1])) {
             throw new IllegalStateException("stopped by the test");
           }
@@ -335,19 +303,6 @@ class RatisMembersIT {
     end(members.size() - 1);
   }
 
-  private static boolean removes(ConsensusGroup leader, long node) {
-    return leader.changeMembers(new MembershipChange.Remove(node)).toCompletableFuture().join()
-        instanceof ChangeResult.Done;
-  }
-
-  private boolean hasJoiningMarker(long node) {
-    try (Stream<Path> files = Files.list(nodes.folder(node))) {
-      return files.anyMatch(file -> file.toString().endsWith(".joining"));
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
-  }
-
   private void end(int index) {
     members.remove(index).stop("stopped by the test");
     servers.remove(index).close();
@@ -365,12 +320,12 @@ class RatisMembersIT {
       CallbackListener listener) {
     opened.add(new Opened(node, listener));
     servers.add(nodes.open(node));
-    members.add(servers.getLast().open(GROUP, applied, initialMembers));
+    members.add(servers.getLast().open(GROUP, applied, new Incarnation(1, initialMembers)));
     members.getLast().start(applied.index(), listener);
   }
 
   private GroupMember member(long node, Role role) {
-    return new GroupMember(node, nodes.address(node), role);
+    return new GroupMember(node, 1, nodes.address(node), role);
   }
 
   private void change(MembershipChange change) {

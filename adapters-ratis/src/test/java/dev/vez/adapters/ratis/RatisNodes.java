@@ -64,6 +64,22 @@ final class RatisNodes {
     return open(settings(nodeId, 3_000, Integer.MAX_VALUE, Long.MAX_VALUE));
   }
 
+  /** Opens a node for small entries that takes snapshots only on request. */
+  RatisConsensusGroups openWithoutSnapshots(long nodeId) {
+    RatisSettings usual = settings(nodeId);
+    return open(
+        new RatisSettings(
+            usual.clusterId(),
+            nodeId,
+            usual.folder(),
+            usual.timing(),
+            new RatisSettings.Limits(1 << 20, Integer.MAX_VALUE, 1L << 30, 0, 1 << 20)));
+  }
+
+  InMemoryNetwork network() {
+    return network;
+  }
+
   /** Opens a node with the given timeout for membership changes and leadership transfers. */
   RatisConsensusGroups openWithChangeTimeout(long nodeId, int changeTimeoutMillis) {
     RatisSettings usual = settings(nodeId);
@@ -134,7 +150,7 @@ final class RatisNodes {
   /** Returns nodes 1 to {@code count} as voters. */
   List<GroupMember> voters(int count) {
     return LongStream.rangeClosed(1, count)
-        .mapToObj(node -> new GroupMember(node, address(node), GroupMember.Role.VOTER))
+        .mapToObj(node -> new GroupMember(node, 1, address(node), GroupMember.Role.VOTER))
         .toList();
   }
 

@@ -2,9 +2,11 @@ package dev.vez.adapters.ratis;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.vez.domain.message.Bytes;
 import dev.vez.ports.consensus.ChangeResult;
 import dev.vez.ports.consensus.ConsensusGroup;
 import dev.vez.ports.consensus.GroupMember;
+import dev.vez.ports.consensus.Incarnation;
 import dev.vez.ports.consensus.MembershipChange;
 import dev.vez.ports.consensus.ProposalResult;
 import dev.vez.ports.consensus.SnapshotCopy;
@@ -55,7 +57,7 @@ class SentSnapshotIT {
   }
 
   @Test
-  void shouldSendTheMembersWithTheFirstAndTheLastPartOnly() throws IOException {
+  void shouldCopyASnapshotInPartsAndIgnoreTheMembersOfALatePart() throws IOException {
     // The leader must not change, also on a busy machine.
     RatisNodes nodes = new RatisNodes(folder, /* electionMillis= */ 3_000);
     // Other tests in this process may be sending snapshots too.
@@ -76,7 +78,8 @@ class SentSnapshotIT {
     CompletableFuture<byte[]> installed = new CompletableFuture<>();
     try (RatisConsensusGroups first = nodes.open(1);
         RatisConsensusGroups second = nodes.open(2)) {
-      ConsensusGroup leader = first.open(GROUP, AppliedPosition.NONE, List.of(voter(nodes, 1)));
+      ConsensusGroup leader =
+          first.open(GROUP, AppliedPosition.NONE, new Incarnation(1, List.of(voter(nodes, 1))));
       leader.start(0, leading);
       Conditions.await(() -> leading.leaderTerm.get() > 0);
       AppliedPosition position = commit(leader, leading, 1);
@@ -84,7 +87,8 @@ class SentSnapshotIT {
       assertThat(leader.takeSnapshot().toCompletableFuture().join())
           .isInstanceOf(ChangeResult.Done.class);
 
-      ConsensusGroup member = second.open(GROUP, AppliedPosition.NONE, List.of());
+      ConsensusGroup member =
+          second.open(GROUP, AppliedPosition.NONE, new Incarnation(1, List.of()));
       CompletableFuture<Optional<SnapshotCopy>> progress = new CompletableFuture<>();
       joining.onInstalled =
           from -> {
@@ -104,14 +108,17 @@ class SentSnapshotIT {
           .isGreaterThan(FILE_BYTES)
           .isEqualTo(progress.join().orElseThrow().totalBytes());
       Conditions.await(() -> member.snapshotCopy().isEmpty());
-      // A follower writes and syncs the configuration with every chunk that contains one.
       assertThat(received).hasSizeGreaterThan(FILE_BYTES / (448 << 10));
-      assertThat(received)
-          .allMatch(
-              part ->
-                  part.hasLastRaftConfigurationLogEntryProto()
-                      == (part.getSnapshotChunk().getRequestIndex() == 0
-                          || part.getSnapshotChunk().getDone()));
+
+      List<GroupMember> members = List.of(voter(nodes, 1), voter(nodes, 2));
+      Conditions.await(() -> member.view().members().equals(members));
+      InstallSnapshotRequestProto.Builder late = received.element().toBuilder();
+      late.getLastRaftConfigurationLogEntryProtoBuilder()
+          .getConfigurationEntryBuilder()
+          .addPeers(Members.peer(voter(nodes, 1)).getRaftPeerProto());
+      Bytes request = RaftMessage.encode(RaftMessage.Kind.SNAPSHOT, late.build());
+      second.peerService().orElseThrow().asked(1, request).toCompletableFuture().join();
+      assertThat(member.view().members()).isEqualTo(members);
       member.stop("end of the test");
       leader.stop("end of the test");
     }
@@ -134,7 +141,8 @@ class SentSnapshotIT {
         listener.onSnapshot = to -> write(to, new byte[1], listener.applied);
         listeners.add(listener);
         servers.add(nodes.openWithRareSnapshots(each.nodeId()));
-        members.add(servers.getLast().open(GROUP, AppliedPosition.NONE, voters));
+        members.add(
+            servers.getLast().open(GROUP, AppliedPosition.NONE, new Incarnation(1, voters)));
         members.getLast().start(0, listener);
       }
       Conditions.await(() -> listeners.stream().anyMatch(each -> each.leaderTerm.get() > 0));
@@ -164,7 +172,7 @@ class SentSnapshotIT {
       CallbackListener installing = new CallbackListener();
       installing.onInstalled = from -> CompletableFuture.completedFuture(positionIn(from));
       servers.set(absent, nodes.openWithRareSnapshots(absent + 1));
-      members.set(absent, servers.get(absent).open(GROUP, known, List.of()));
+      members.set(absent, servers.get(absent).open(GROUP, known, new Incarnation(1, List.of())));
       members.get(absent).start(known.index(), installing);
       Conditions.await(() -> members.get(absent).view().snapshotIndex() > known.index());
       members.get(absent).stop("simulated crash");
@@ -175,7 +183,7 @@ class SentSnapshotIT {
       CallbackListener back = new CallbackListener();
       back.onInstalled = from -> CompletableFuture.completedFuture(positionIn(from));
       servers.set(absent, nodes.openWithRareSnapshots(absent + 1));
-      members.set(absent, servers.get(absent).open(GROUP, known, List.of()));
+      members.set(absent, servers.get(absent).open(GROUP, known, new Incarnation(1, List.of())));
       members.get(absent).start(known.index(), back);
       AppliedPosition next = commit(leader, leading, 1);
 
@@ -193,7 +201,8 @@ class SentSnapshotIT {
     CallbackListener before = new CallbackListener();
     before.onSnapshot = to -> write(to, new byte[1], before.applied);
     try (RatisConsensusGroups node = nodes.open(1)) {
-      ConsensusGroup member = node.open(GROUP, AppliedPosition.NONE, nodes.voters(1));
+      ConsensusGroup member =
+          node.open(GROUP, AppliedPosition.NONE, new Incarnation(1, nodes.voters(1)));
       member.start(0, before);
       Conditions.await(() -> before.leaderTerm.get() > 0);
       AppliedPosition position = commit(member, before, 1);
@@ -212,7 +221,7 @@ class SentSnapshotIT {
           return loaded;
         };
     try (RatisConsensusGroups node = nodes.open(1)) {
-      ConsensusGroup member = node.open(GROUP, AppliedPosition.NONE, List.of());
+      ConsensusGroup member = node.open(GROUP, AppliedPosition.NONE, new Incarnation(1, List.of()));
       member.start(0, back);
       Conditions.await(() -> starting.getCount() == 0);
       CompletableFuture<PeerResponse> answer = sendFirstPart(nodes);
@@ -242,8 +251,8 @@ class SentSnapshotIT {
             InstallSnapshotRequestProto.newBuilder()
                 .setServerRequest(
                     RaftRpcRequestProto.newBuilder()
-                        .setRequestorId(Members.peerId(2).toByteString())
-                        .setReplyId(Members.peerId(1).toByteString())
+                        .setRequestorId(Members.peerId(2, 1).toByteString())
+                        .setReplyId(Members.peerId(1, 1).toByteString())
                         .setRaftGroupId(
                             ProtoUtils.toRaftGroupIdProtoBuilder(
                                 RatisConsensusGroups.groupId(
@@ -274,7 +283,7 @@ class SentSnapshotIT {
   }
 
   private static GroupMember voter(RatisNodes nodes, long node) {
-    return new GroupMember(node, nodes.address(node), GroupMember.Role.VOTER);
+    return new GroupMember(node, 1, nodes.address(node), GroupMember.Role.VOTER);
   }
 
   private static AppliedPosition commit(

@@ -8,7 +8,9 @@ import dev.vez.app.config.ClusterKeys;
 import dev.vez.app.config.Config;
 import dev.vez.app.config.ConsensusLibrary;
 import dev.vez.app.config.HostAndPort;
+import dev.vez.domain.id.GroupId;
 import dev.vez.domain.record.MemberRecord;
+import dev.vez.domain.record.Placement;
 import dev.vez.domain.statemachine.MachineVersion;
 import dev.vez.engine.cluster.membership.JoinClient;
 import dev.vez.engine.cluster.peer.ClusterSetup;
@@ -238,7 +240,7 @@ final class ClusterBootstrap {
             founder,
             consensus);
     if (wasStandalone) {
-      createLogs(identity.clusterId());
+      createLogs(identity);
     }
     // Written before the first join request, so that the members recognize this node in retries.
     file.write(identity);
@@ -252,7 +254,7 @@ final class ClusterBootstrap {
   }
 
   /** Creates Raft logs that continue after the stores of a standalone node. */
-  private void createLogs(String clusterId) {
+  private void createLogs(NodeIdentity identity) {
     try (RocksDbStateStores stores =
         folder.openStores(RocksDbOptions.withDefaults(Durability.WAL))) {
       for (int group : stores.groups()) {
@@ -260,9 +262,12 @@ final class ClusterBootstrap {
           if (store.applied().index() > 0) {
             ConsensusLibraries.createLog(
                 config,
-                clusterId,
+                identity.clusterId(),
                 folder.createPrivate(folder.newConsensus()),
                 group,
+                group == GroupId.DEFAULT.number()
+                    ? self(identity).incarnation()
+                    : Placement.FIRST_INCARNATION,
                 store::checkpoint);
           }
         }

@@ -11,6 +11,7 @@ import dev.vez.app.config.Config;
 import dev.vez.app.config.ConfigKeys;
 import dev.vez.engine.group.GroupOptions;
 import dev.vez.ports.consensus.ConsensusGroupFactory;
+import dev.vez.ports.consensus.GroupMember;
 import dev.vez.ports.consensus.SnapshotCopyMeter;
 import dev.vez.ports.consensus.StoredLog;
 import dev.vez.ports.storage.AppliedPosition;
@@ -69,14 +70,19 @@ final class ConsensusLibraries {
       String clusterId,
       Path folder,
       int group,
+      long incarnation,
       Function<Path, AppliedPosition> checkpoint)
       throws IOException {
     String address = config.advertisedAddress().toString();
+    var self =
+        new GroupMember(
+            config.get(ClusterKeys.NODE_ID), incarnation, address, GroupMember.Role.VOTER);
     switch (config.get(ClusterKeys.CONSENSUS)) {
       case JRAFT ->
           JraftConsensusGroups.createLog(
               JraftSettings.of(clusterId, config.get(ClusterKeys.NODE_ID), address, folder),
               group,
+              self,
               checkpoint);
       case RATIS ->
           RatisConsensusGroups.createLog(
@@ -87,7 +93,7 @@ final class ConsensusLibraries {
                   RatisSettings.Timing.DEFAULT,
                   RatisSettings.Limits.DEFAULT),
               group,
-              address,
+              self,
               checkpoint);
     }
   }

@@ -22,6 +22,6 @@ final class ClusterRemoveCommand extends ClusterSubcommand {
         session.call(
             ClusterAdminGrpc.getRemoveNodeMethod(),
             RemoveNodeRequest.newBuilder().setNodeId(node).build()),
-        "Removed node " + node);
+        "Removed node " + node + "; stop it once vez cluster status no longer lists it in a group");
   }
 }

@@ -45,6 +45,11 @@ final class GroupListCommand extends BrokerCommand {
         listing.getGroupsMax() == 0
             ? "Groups are not enabled; set groups.max on every node"
             : "No groups; create one with vez group create");
+    for (GroupInfo group : listing.getGroupsList()) {
+      if (!group.getProgress().isEmpty()) {
+        out().println(TerminalText.of("Group " + group.getName() + ": " + group.getProgress()));
+      }
+    }
   }
 
   private static String leader(GroupInfo group) {

@@ -188,6 +188,8 @@ public final class Catalogue {
       case EraseTenant c -> removeSettingsOf(c.tenant());
       case SetConfig c -> fenced(set(c));
       case AddMember c -> membersChanged(members.add(c, sum.get()));
+      case RemoveMember c when c.isOutdated(members.all(), directory.record()) ->
+          new RemoveMember.Outdated();
       case RemoveMember c -> membersChanged(members.remove(c, sum.get()));
       case CreateApiKey c -> apiKeys.create(c, logTimeMicros, sum.get());
       case RevokeApiKey c -> fenced(apiKeys.revoke(c, sum.get()));

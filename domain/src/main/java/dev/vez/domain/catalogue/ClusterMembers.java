@@ -39,10 +39,9 @@ final class ClusterMembers {
       }
     }
     MemberRecord earlier = members.get(added.nodeId());
-    MemberRecord record = earlier == null || earlier.isAway() ? added : renewed(earlier, added);
-    if (!record.equals(earlier)) {
-      changes.replace(sum, earlier == null ? Digest.ZERO : changes.hashOf(earlier), record);
-      members.put(record.nodeId(), record);
+    if (!added.equals(earlier)) {
+      changes.replace(sum, earlier == null ? Digest.ZERO : changes.hashOf(earlier), added);
+      members.put(added.nodeId(), added);
     }
     return new AddMember.Added();
   }
@@ -78,20 +77,6 @@ final class ClusterMembers {
   }
 
   private static boolean isSameNode(MemberRecord earlier, MemberRecord added) {
-    return earlier.address().equals(added.address())
-        && (earlier.folderId().isEmpty()
-            || added.folderId().isEmpty()
-            || earlier.folderId().equals(added.folderId()));
-  }
-
-  private static MemberRecord renewed(MemberRecord earlier, MemberRecord added) {
-    return added.folderId().isEmpty()
-        ? new MemberRecord(
-            added.nodeId(),
-            earlier.folderId(),
-            added.address(),
-            added.clientAddress(),
-            added.role())
-        : added;
+    return earlier.address().equals(added.address()) && earlier.folderId().equals(added.folderId());
   }
 }

@@ -218,19 +218,15 @@ final class GroupDirectory {
     NodeChooser chooser = chooser(command.candidates());
     Invalid invalid =
         checkNewNodes(
-            command.nodes().stream().filter(node -> placement.on(node) == null).toList(), chooser);
+            command.nodes().stream()
+                .filter(node -> placement.on(node) == null || chooser.member(node).isEmpty())
+                .toList(),
+            chooser);
     if (invalid != null) {
       return invalid;
     }
     List<Replica> wanted = new ArrayList<>();
     for (long node : command.nodes()) {
-      if (placement.leavingNodes().contains(node)) {
-        return new Invalid(
-            "nodes",
-            "node "
-                + node
-                + " is still leaving the group; wait until vez group list no longer shows it");
-      }
       Replica kept = placement.on(node);
       wanted.add(
           kept == null ? Replica.on(chooser.member(node).orElseThrow(), entry.index()) : kept);
@@ -251,10 +247,10 @@ final class GroupDirectory {
 
   Outcome release(ReleaseReplica command) {
     NamedGroup group = groups.get(command.group());
-    if (group == null) {
+    if (group == null || group.placement().changedIndex() != command.changedIndex()) {
       return new Changed();
     }
-    put(group.with(group.placement().withoutLeaving(command.nodeId(), command.since())));
+    put(group.with(group.placement().withoutLeaving(command.nodeId())));
     return write();
   }
 

@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -33,7 +34,12 @@ public record NodeChooser(
    */
   Placement grow(Placement placement, long index) {
     List<Replica> wanted = new ArrayList<>(placement.wanted());
-    additions(placement).forEach(node -> wanted.add(Replica.on(node, index)));
+    additions(placement)
+        .forEach(
+            node ->
+                wanted.add(
+                    Objects.requireNonNullElse(
+                        placement.on(node.nodeId()), Replica.on(node, index))));
     wanted.sort(
         Comparator.comparingLong(
             each ->
@@ -50,9 +56,14 @@ public record NodeChooser(
         .toList();
   }
 
+  /** Takes leaving replicas back only if there are no other nodes. */
   private List<MemberRecord> additions(Placement placement) {
-    return available()
-        .filter(each -> placement.on(each.nodeId()) == null)
+    Stream<MemberRecord> leaving =
+        candidates.stream()
+            .filter(each -> placement.leavingNodes().contains(each.nodeId()))
+            .flatMap(each -> member(each.nodeId()).stream())
+            .filter(ClusterMembers::isVoter);
+    return Stream.concat(available().filter(each -> placement.on(each.nodeId()) == null), leaving)
         .limit(placement.size() - placement.wanted().size())
         .toList();
   }

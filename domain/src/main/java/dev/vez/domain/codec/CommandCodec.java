@@ -342,8 +342,8 @@ public final class CommandCodec {
           out.number(TYPE, ADD_MEMBER)
               .number(2, member.nodeId())
               .message(3, member, CatalogueCodec::write);
-      case RemoveMember(var nodeId, var returns) ->
-          out.number(TYPE, REMOVE_MEMBER).number(2, nodeId).flag(3, returns);
+      case RemoveMember(var nodeId, var returns, var basis) ->
+          out.number(TYPE, REMOVE_MEMBER).number(2, nodeId).flag(3, returns).number(4, basis);
       case CreateApiKey(var key, var keysMax) -> {
         out.number(TYPE, CREATE_API_KEY).text(2, key.id()).message(3, key, CatalogueCodec::write);
         out.number(4, keysMax);
@@ -473,7 +473,7 @@ public final class CommandCodec {
         long nodeId = in.number(2);
         yield new AddMember(in.message(3, member -> CatalogueCodec.readMember(nodeId, member)));
       }
-      case REMOVE_MEMBER -> new RemoveMember(in.number(2), in.flag(3));
+      case REMOVE_MEMBER -> new RemoveMember(in.number(2), in.flag(3), in.number(4));
       case CREATE_API_KEY -> {
         String id = in.text(2);
         yield new CreateApiKey(

@@ -51,8 +51,11 @@ final class GroupCodec {
         out.number(KIND, MOVE).text(3, name);
         out.messages(4, nodes, GroupCodec::writeNumber).messages(5, candidates, GroupCodec::write);
       }
-      case ReleaseReplica(var group, var node, var since) ->
-          out.number(KIND, RELEASE_REPLICA).number(3, group).number(4, node).number(5, since);
+      case ReleaseReplica(var group, var node, var changedIndex) ->
+          out.number(KIND, RELEASE_REPLICA)
+              .number(3, group)
+              .number(4, node)
+              .number(5, changedIndex);
       case RemoveGroup(var group, var isForced) ->
           out.number(KIND, REMOVE).number(3, group).flag(4, isForced);
       case AdvanceFence(var index, var settings, var version) -> {

@@ -40,7 +40,7 @@ public sealed interface GroupCommand extends CatalogueCommand {
   record AddPatterns(String name, NamePatterns patterns) implements GroupCommand {}
 
   /**
-   * Changes the wanted nodes of a group.
+   * Changes the wanted nodes of a group. Replaces an unfinished move.
    *
    * @param nodes three or five nodes, the preferred leader first. New ones must be candidates
    */
@@ -50,9 +50,10 @@ public sealed interface GroupCommand extends CatalogueCommand {
   /**
    * Reports that a leaving replica is no longer a Raft member, so that its node may delete it.
    *
-   * @param since identifies the replica among those that the node has had
+   * @param changedIndex of the placement in which the replica was leaving. The report is ignored
+   *     after a later change, which may have taken the replica back
    */
-  record ReleaseReplica(int group, long nodeId, long since) implements GroupCommand {}
+  record ReleaseReplica(int group, long nodeId, long changedIndex) implements GroupCommand {}
 
   /**
    * Removes a closed group from the directory. Its names return to {@code default}.

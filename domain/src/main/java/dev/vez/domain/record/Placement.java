@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * @param size number of replicas that the group should have: 3 or 5
  * @param founders the initial Raft members, also if they have left since
  * @param wanted the replicas that should vote, the preferred leader first
- * @param leaving the replicas whose removal from the Raft group is not confirmed yet. They never
+ * @param leaving the replicas whose removal from the Raft group is not confirmed yet. They can
  *     become wanted again
  */
 public record Placement(
@@ -25,6 +25,9 @@ public record Placement(
 
   /** Number of replicas unless an operator names five nodes. */
   public static final int DEFAULT_SIZE = 3;
+
+  /** The {@linkplain #incarnationOf incarnation} of the founders. */
+  public static final long FIRST_INCARNATION = 1;
 
   /**
    * A replica on a node. A node that leaves a group and returns gets a new replica.
@@ -52,6 +55,11 @@ public record Placement(
   public static Placement founded(long createdIndex, int size, List<MemberRecord> nodes) {
     List<Replica> founders = nodes.stream().map(node -> Replica.on(node, createdIndex)).toList();
     return new Placement(createdIndex, createdIndex, size, founders, founders, List.of());
+  }
+
+  /** Returns a number that distinguishes a replica from all others that its node has had. */
+  public long incarnationOf(Replica replica) {
+    return FIRST_INCARNATION + replica.since - createdIndex;
   }
 
   /** Returns the wanted replicas, and then the leaving ones. */
@@ -91,13 +99,13 @@ public record Placement(
   }
 
   /** Returns a copy without a replica, if that replica is leaving. */
-  public Placement withoutLeaving(long nodeId, long since) {
+  public Placement withoutLeaving(long nodeId) {
     return new Placement(
         createdIndex,
         changedIndex,
         size,
         founders,
         wanted,
-        leaving.stream().filter(each -> each.nodeId != nodeId || each.since != since).toList());
+        leaving.stream().filter(each -> each.nodeId != nodeId).toList());
   }
 }

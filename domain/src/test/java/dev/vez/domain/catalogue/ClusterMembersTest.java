@@ -12,6 +12,7 @@ import dev.vez.domain.command.RemoveMember;
 import dev.vez.domain.config.GroupSettings;
 import dev.vez.domain.queue.MapStore;
 import dev.vez.domain.queue.QueueStateMachine;
+import dev.vez.domain.record.DirectoryRecord;
 import dev.vez.domain.record.MemberRecord;
 import dev.vez.domain.statemachine.ApplyResult;
 import dev.vez.domain.statemachine.LogEntry;
@@ -79,16 +80,15 @@ class ClusterMembersTest {
   }
 
   @Test
-  void shouldLetANodeThatWasAddedBeforeBringItsDataFolder() {
-    apply(new AddMember(member(2, "", "n2:5556", MemberRecord.Role.VOTER)));
-    assertThat(apply(new AddMember(SECOND))).isEqualTo(new AddMember.Added());
-    assertThat(machine.queries().catalogue().members()).containsExactly(FIRST, SECOND);
-  }
+  void shouldNotRemoveAMemberAfterAnOutdatedCheck() {
+    apply(new AddMember(SECOND));
+    long basis = RemoveMember.basis(2, List.of(FIRST, SECOND), DirectoryRecord.NONE);
+    apply(new AddMember(member(3, "folder-3", "n3:5556", MemberRecord.Role.VOTER)));
 
-  @Test
-  void shouldKeepTheDataFolderOfAMemberThatAnAdministratorAddsAgain() {
-    apply(new AddMember(member(1, "", "n1:5556", MemberRecord.Role.VOTER)));
-    assertThat(machine.queries().catalogue().members()).containsExactly(FIRST);
+    assertThat(apply(new RemoveMember(2, false, basis))).isEqualTo(new RemoveMember.Outdated());
+
+    apply(new RemoveMember(3, false, RemoveMember.UNCHECKED));
+    assertThat(apply(new RemoveMember(2, false, basis))).isEqualTo(new RemoveMember.Removed());
   }
 
   @Test
@@ -96,8 +96,10 @@ class ClusterMembersTest {
     var before = machine.digest();
     apply(new AddMember(SECOND));
     assertThat(machine.digest()).isNotEqualTo(before);
-    assertThat(apply(new RemoveMember(2, false))).isEqualTo(new RemoveMember.Removed());
-    assertThat(apply(new RemoveMember(2, false))).isEqualTo(new RemoveMember.MemberNotFound());
+    assertThat(apply(new RemoveMember(2, false, RemoveMember.UNCHECKED)))
+        .isEqualTo(new RemoveMember.Removed());
+    assertThat(apply(new RemoveMember(2, false, RemoveMember.UNCHECKED)))
+        .isEqualTo(new RemoveMember.MemberNotFound());
     assertThat(QueueStateMachine.recover(store, Long.MAX_VALUE).queries().catalogue().members())
         .containsExactly(FIRST);
     assertThat(StateDigest.recount(store)).isEqualTo(machine.digest());
@@ -107,9 +109,12 @@ class ClusterMembersTest {
   void shouldRememberANodeThatReturnsWithAnEmptyDataFolder() {
     apply(new AddMember(SECOND));
 
-    assertThat(apply(new RemoveMember(2, true))).isEqualTo(new RemoveMember.Removed());
-    assertThat(apply(new RemoveMember(2, true))).isEqualTo(new RemoveMember.MemberNotFound());
-    assertThat(apply(new RemoveMember(1, false))).isEqualTo(new RemoveMember.LastVoter());
+    assertThat(apply(new RemoveMember(2, true, RemoveMember.UNCHECKED)))
+        .isEqualTo(new RemoveMember.Removed());
+    assertThat(apply(new RemoveMember(2, true, RemoveMember.UNCHECKED)))
+        .isEqualTo(new RemoveMember.MemberNotFound());
+    assertThat(apply(new RemoveMember(1, false, RemoveMember.UNCHECKED)))
+        .isEqualTo(new RemoveMember.LastVoter());
     machine = QueueStateMachine.recover(store, Long.MAX_VALUE);
     assertThat(machine.queries().catalogue().members())
         .extracting(MemberRecord::nodeId, MemberRecord::isAway)
@@ -124,9 +129,10 @@ class ClusterMembersTest {
   @Test
   void shouldForgetANodeThatDoesNotReturn() {
     apply(new AddMember(SECOND));
-    apply(new RemoveMember(2, true));
+    apply(new RemoveMember(2, true, RemoveMember.UNCHECKED));
 
-    assertThat(apply(new RemoveMember(2, false))).isEqualTo(new RemoveMember.Removed());
+    assertThat(apply(new RemoveMember(2, false, RemoveMember.UNCHECKED)))
+        .isEqualTo(new RemoveMember.Removed());
 
     assertThat(machine.queries().catalogue().members()).containsExactly(FIRST);
   }
@@ -134,7 +140,8 @@ class ClusterMembersTest {
   @Test
   void shouldKeepTheLastVoterAlsoWhereLearnersFollow() {
     apply(new AddMember(member(2, "folder-2", "n2:5556", MemberRecord.Role.LEARNER)));
-    assertThat(apply(new RemoveMember(1, false))).isEqualTo(new RemoveMember.LastVoter());
+    assertThat(apply(new RemoveMember(1, false, RemoveMember.UNCHECKED)))
+        .isEqualTo(new RemoveMember.LastVoter());
     assertThat(machine.queries().catalogue().members()).hasSize(2);
   }
 

@@ -18,7 +18,6 @@ import dev.vez.ports.storage.StateStore;
 import dev.vez.ports.storage.StoreException;
 import dev.vez.ports.storage.StoreWrite;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Objects;
@@ -173,6 +172,11 @@ public final class GroupReplica<M extends StateMachine> {
    */
   public @Nullable ConsensusGroup consensus() {
     return open.isDone() ? consensus : null;
+  }
+
+  /** ID of this replica's incarnation; 0 until it is open, and after an error has stopped it. */
+  public long runningIncarnation() {
+    return open.isDone() && !hasFailed() ? definition.incarnation().id() : 0;
   }
 
   /** Whether an error has stopped this replica. Only a restart of the node opens it again. */
@@ -421,7 +425,8 @@ public final class GroupReplica<M extends StateMachine> {
     listener.onRecovered(recovered, opened);
     AppliedPosition applied = opened.applied();
     appliedIndex = applied.index();
-    ConsensusGroup joined = ports.consensus().open(number(), opened.logged(), List.of());
+    ConsensusGroup joined =
+        ports.consensus().open(number(), opened.logged(), definition.incarnation());
     consensus = joined;
     groupCommit =
         new GroupCommit(() -> sync(opened()), syncExecutor, joined.isDurableOnCommit(), this::fail);

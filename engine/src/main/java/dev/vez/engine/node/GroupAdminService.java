@@ -188,7 +188,7 @@ record GroupAdminService(NamedGroups groups, GroupStatusReader statuses, int gro
   }
 
   private CompletionStage<Result<Done>> commit(GroupCommand command) {
-    return groups.changes().commit(command);
+    return groups.commands().commitHere(GroupId.DEFAULT.number(), command);
   }
 
   private static CompletionStage<Result<Done>> ifValid(

@@ -17,7 +17,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.function.Supplier;
 
 /**
  * Connects the named groups to the membership of the cluster, and answers other nodes' requests
@@ -70,18 +69,10 @@ record GroupPeers(NamedGroups groups, GroupAdminService admin) implements NamedG
     return admin.statuses().requireRemovable(nodeId);
   }
 
-  @Override
-  public CompletionStage<Result<Done>> removeChecked(
-      long nodeId,
-      Supplier<CompletionStage<Result<Done>>> check,
-      Supplier<CompletionStage<Result<Done>>> removal) {
-    return groups.changes().removeChecked(nodeId, check, removal);
-  }
-
   private CompletionStage<Result<Done>> spareHere(int group, long nodeId) {
     return groups
         .control(group)
-        .needs(nodeId)
+        .needsDataOf(nodeId)
         .thenApply(
             isNeeded ->
                 isNeeded

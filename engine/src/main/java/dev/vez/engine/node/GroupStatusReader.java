@@ -1,10 +1,11 @@
 package dev.vez.engine.node;
 
 import dev.vez.domain.id.GroupId;
-import dev.vez.domain.record.MemberRecord;
 import dev.vez.domain.record.NamedGroup;
 import dev.vez.domain.record.Placement;
 import dev.vez.engine.cluster.membership.DivergenceDetector;
+import dev.vez.engine.cluster.membership.MembershipPlanner;
+import dev.vez.engine.cluster.membership.MembershipService;
 import dev.vez.engine.cluster.peer.NodeState;
 import dev.vez.engine.cluster.routing.ClusterAdminService;
 import dev.vez.ports.api.GroupAdmin.Status;
@@ -50,21 +51,19 @@ record GroupStatusReader(NamedGroups groups, Timers timers) {
   private CompletionStage<Status> read(NamedGroup group) {
     if (!groups.isInCluster()) {
       return CompletableFuture.completedFuture(
-          new Status(group, groups.hasLeader(group.id()), Optional.empty()));
+          new Status(group, groups.hasLeader(group.id()), Optional.empty(), ""));
     }
     return states(group)
         .thenApply(
             states -> {
-              GroupView view = newestView(states);
               boolean hasLeader = groups.hasLeader(group.id());
+              GroupView view = hasLeader ? newestView(states) : newestView(states).withLeader(0);
               return new Status(
                   group,
                   hasLeader,
                   Optional.of(
-                      ClusterAdminService.group(
-                          hasLeader ? view : view.withLeader(0),
-                          states,
-                          group.placement().wanted().size())));
+                      ClusterAdminService.group(view, states, group.placement().wanted().size())),
+                  planner(group, view, states).progress());
             });
   }
 
@@ -153,47 +152,23 @@ record GroupStatusReader(NamedGroups groups, Timers timers) {
             });
   }
 
-  /**
-   * Is rejected while a group must replace other nodes first. A cluster of two voters has no
-   * replacement to wait for.
-   */
+  /** Is rejected if a named group {@linkplain MembershipPlanner#needs needs} a node. */
   CompletionStage<Result<Done>> requireRemovable(long nodeId) {
     CompletionStage<Result<Done>> all =
         CompletableFuture.completedFuture(Result.accepted(Done.INSTANCE));
-    if (groups.members().all().stream()
-            .filter(each -> each.role() == MemberRecord.Role.VOTER)
-            .count()
-        <= 2) {
-      return all;
-    }
     for (NamedGroup group : groups.directory().groupsOn(nodeId)) {
-      Rejection tooEarly =
-          new Rejection.InvalidArgument(
-              "node_id",
-              "group \"%s\" would lose its majority; wait until vez group list shows that it has replaced its missing nodes"
-                  .formatted(group.name()));
       all =
           all.thenCombine(
               states(group),
               (result, states) ->
-                  losesMajority(states, nodeId) ? Result.rejected(tooEarly) : result);
+                  planner(group, newestView(states), states).needs(nodeId)
+                      ? Result.rejected(MembershipService.needed(group.id()))
+                      : result);
     }
     return all;
   }
 
-  /** A group that has already lost its majority must not prevent the removal of its nodes. */
-  private boolean losesMajority(Map<Long, NodeState> states, long removed) {
-    List<Long> voters = newestView(states).voters();
-    List<Long> reachable =
-        voters.stream()
-            .filter(node -> states.containsKey(node) && !states.get(node).hasFailed())
-            .toList();
-    long remaining =
-        reachable.stream()
-            .filter(node -> node != removed && groups.members().find(node) != null)
-            .count();
-    return reachable.contains(removed)
-        && reachable.size() > voters.size() / 2
-        && remaining <= voters.size() / 2;
+  private MembershipPlanner planner(NamedGroup group, GroupView view, Map<Long, NodeState> states) {
+    return MembershipPlanner.ofNamed(groups.members().all(), group.placement(), view, states);
   }
 }

@@ -14,7 +14,7 @@ import dev.vez.engine.cluster.membership.GroupReconciler;
 import dev.vez.engine.cluster.peer.NodeReports;
 import dev.vez.engine.cluster.peer.proto.NodeReport;
 import dev.vez.engine.group.GroupStatus;
-import dev.vez.ports.consensus.GroupMember;
+import dev.vez.ports.consensus.Incarnation;
 import dev.vez.ports.result.Done;
 import dev.vez.ports.result.Rejection;
 import dev.vez.ports.result.Result;
@@ -60,7 +60,6 @@ final class NamedGroups {
   private final ReplicaHost replicas;
   private final GroupRouter router;
   private final GroupCommands commands;
-  private final DirectoryChanges changes;
   private final AtomicBoolean isScheduled = new AtomicBoolean();
   private final Queue<Waiter> waiters = new ConcurrentLinkedQueue<>();
 
@@ -99,11 +98,10 @@ final class NamedGroups {
             node.ports(), node.options().groupsMax(), self, catalogue, this::newReplica);
     router = new GroupRouter(node, ofDefault, this::statusOf, refresh, heldCalls);
     commands = new GroupCommands(router, this::engine, cluster == null ? null : cluster.peers());
-    changes = new DirectoryChanges(ofDefault.group(), commands);
   }
 
-  private HostedReplica newReplica(GroupId group, long since, List<GroupMember> initialMembers) {
-    Engine engine = new Engine(node, group, catalogue, initialMembers);
+  private HostedReplica newReplica(GroupId group, long since, Incarnation incarnation) {
+    Engine engine = new Engine(node, group, catalogue, incarnation);
     var _ = engine.group().replica().whenOpen().thenRun(this::wake);
     GroupReconciler.Context context =
         new GroupReconciler.Context(
@@ -140,10 +138,6 @@ final class NamedGroups {
 
   GroupCommands commands() {
     return commands;
-  }
-
-  DirectoryChanges changes() {
-    return changes;
   }
 
   boolean isInCluster() {

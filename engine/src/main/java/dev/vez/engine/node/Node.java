@@ -34,6 +34,7 @@ import dev.vez.ports.api.GroupAdmin;
 import dev.vez.ports.api.Problem;
 import dev.vez.ports.api.UseCases;
 import dev.vez.ports.consensus.ConsensusGroup;
+import dev.vez.ports.consensus.Incarnation;
 import dev.vez.ports.limit.Client;
 import dev.vez.ports.monitoring.NodeMonitor;
 import dev.vez.ports.peers.PeerService;
@@ -112,7 +113,10 @@ public final class Node {
     heldCalls = ports.executors().serial("held");
     ofDefault =
         new Engine(
-            resources, GroupId.DEFAULT, null, setup == null ? List.of() : setup.initialMembers());
+            resources,
+            GroupId.DEFAULT,
+            null,
+            setup == null ? Incarnation.STANDALONE : setup.incarnation());
     catalogue = ofDefault.group().catalogue();
     ConsensusGroupClient.Host host =
         setup == null || peers == null

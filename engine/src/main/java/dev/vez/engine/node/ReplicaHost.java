@@ -7,8 +7,9 @@ import dev.vez.domain.record.NamedGroup;
 import dev.vez.domain.record.Placement;
 import dev.vez.engine.EnginePorts;
 import dev.vez.engine.catalogue.PublishedCatalogue;
+import dev.vez.engine.cluster.membership.MembershipPlanner;
 import dev.vez.engine.group.GroupStatus;
-import dev.vez.ports.consensus.GroupMember;
+import dev.vez.ports.consensus.Incarnation;
 import dev.vez.ports.result.Rejection;
 import dev.vez.ports.runtime.SerialExecutor;
 import dev.vez.ports.storage.DamagedStoreException;
@@ -47,7 +48,7 @@ final class ReplicaHost {
 
   /** Creates a replica, without starting it. */
   interface Factory {
-    HostedReplica create(GroupId group, long since, List<GroupMember> initialMembers);
+    HostedReplica create(GroupId group, long since, Incarnation incarnation);
   }
 
   private final EnginePorts ports;
@@ -215,8 +216,7 @@ final class ReplicaHost {
       save(list.with(assigned, directoryIndex));
     }
     HostedReplica replica =
-        factory.create(
-            group.id(), assigned.since(), initialMembers(group.placement(), assigned.since()));
+        factory.create(group.id(), assigned.since(), incarnation(group.placement()));
     running.put(number, replica);
     var _ = replica.engine().start(); // The status reports a failure.
   }
@@ -230,15 +230,16 @@ final class ReplicaHost {
     }
   }
 
-  /**
-   * Only founders may vote with an empty log. All other replicas wait until the leader adds them.
-   */
-  private static List<GroupMember> initialMembers(Placement placement, long since) {
-    return since == placement.createdIndex()
-        ? placement.founders().stream()
-            .map(each -> new GroupMember(each.nodeId(), each.address(), GroupMember.Role.VOTER))
-            .toList()
-        : List.of();
+  private Incarnation incarnation(Placement placement) {
+    Placement.Replica own = self == null ? null : placement.on(self.nodeId());
+    if (own == null) {
+      return Incarnation.STANDALONE;
+    }
+    return new Incarnation(
+        placement.incarnationOf(own),
+        placement.founders().contains(own)
+            ? MembershipPlanner.voters(placement, placement.founders())
+            : List.of());
   }
 
   private void retireIfObsolete(Replica replica, DirectoryRecord directory) {

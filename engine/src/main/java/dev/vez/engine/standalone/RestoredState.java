@@ -62,7 +62,7 @@ public final class RestoredState {
                   member.address(),
                   member.clientAddress(),
                   MemberRecord.Role.LEARNER)));
-      commands.add(new RemoveMember(member.nodeId(), /* returns= */ false));
+      commands.add(new RemoveMember(member.nodeId(), /* returns= */ false, RemoveMember.UNCHECKED));
     }
     DirectoryRecord directory = machine.queries().catalogue().directory();
     if (directory.index() > 0) {

@@ -278,6 +278,60 @@ class GroupsTest {
   }
 
   @Test
+  void shouldTakeBackAMoveToNodesThatHaveFailed() {
+    moveToNodesThatFail();
+    assertThat(progress()).isEqualTo("waiting for node 5, whose replica is not running");
+
+    cluster.accepted(cluster.groups().move("billing", List.of(2L, 3L, 4L)));
+
+    assertKeepsItsReplicas();
+  }
+
+  @Test
+  void shouldKeepItsReplicasIfTheTargetsOfAMoveAreRemoved() {
+    moveToNodesThatFail();
+
+    cluster.accepted(cluster.clusterAdmin(2).removeNode(5));
+    cluster.accepted(cluster.clusterAdmin(2).removeNode(1));
+
+    assertKeepsItsReplicas();
+  }
+
+  private void moveToNodesThatFail() {
+    cluster.lead(2);
+    cluster.scheduler.advanceMillis(100);
+    cluster.accepted(cluster.groups().move("billing", List.of(2L, 5L, 1L)));
+    cluster.network.cutOff(TestCluster.address(5));
+    cluster.network.cutOff(TestCluster.address(1));
+    cluster.scheduler.advanceMillis(10_000);
+  }
+
+  private void assertKeepsItsReplicas() {
+    for (int i = 0; i < 200; i++) {
+      cluster.scheduler.advanceMillis(100);
+      assertThat(log.members()).containsExactly(2L, 3L, 4L);
+      assertThat(nodesWithStore()).contains(2L, 3L, 4L);
+    }
+    assertThat(progress()).isEmpty();
+  }
+
+  private String progress() {
+    return cluster.accepted(cluster.groups().list()).groups().getFirst().progress();
+  }
+
+  @Test
+  void shouldReplaceLeadersWhoseDisksHaveStalled() {
+    cluster.logs.stall(1);
+    log.stall(2);
+
+    cluster.scheduler.advanceMillis(6_000);
+
+    assertThat(cluster.leader()).isNotEqualTo(1);
+    assertThat(log.leader()).isNotEqualTo(2);
+    cluster.accepted(cluster.publish(5, QUEUE, "m"));
+  }
+
+  @Test
   void shouldNotGiveAVoteToAReplicaThatItsNodeWillDelete() {
     cluster.logs.holdBack(4);
     for (long third : List.of(5L, 4L)) {

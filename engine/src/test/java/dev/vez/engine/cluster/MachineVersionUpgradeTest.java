@@ -67,7 +67,7 @@ class MachineVersionUpgradeTest {
   /** It may be an old node that is only down. */
   @Test
   void shouldNotRaiseTheVersionWhileANodeDoesNotAnswer() {
-    TestCluster cluster = TestCluster.of(3, Map.of(1L, OLD, 2L, NEW, 3L, NEW));
+    TestCluster cluster = TestCluster.of(5, Map.of(1L, OLD, 2L, NEW, 3L, NEW, 4L, NEW, 5L, NEW));
     cluster.network.cutOff(TestCluster.address(3));
     cluster.accepted(cluster.clusterAdmin(2).removeNode(1));
 

@@ -38,7 +38,8 @@ final class SharedLogs {
   }
 
   ConsensusGroupFactory of(long nodeId) {
-    return (number, _, initialMembers) -> new Member(group(number).log, nodeId, initialMembers);
+    return (number, _, incarnation) ->
+        new Member(group(number).log, nodeId, incarnation.founders());
   }
 
   @Override
@@ -85,6 +86,11 @@ final class SharedLogs {
     log.open.values().forEach(Member::catchUp);
   }
 
+  /** Lets a leader append entries that it never commits, as it does with a stalled disk. */
+  void stall(long nodeId) {
+    log.stalled = nodeId;
+  }
+
   /** Commits the next proposal, but reports its outcome as unknown. */
   void timeOutNextProposal() {
     log.timesOut = true;
@@ -117,6 +123,7 @@ final class SharedLogs {
     private long leader;
     private long failsView;
     private long heldBack;
+    private long stalled;
     private boolean timesOut;
     private final TreeMap<Long, SnapshotCopy> copies = new TreeMap<>();
 
@@ -161,7 +168,9 @@ final class SharedLogs {
       // A replica may lack the entries that were not passed to it.
       Member member = open.get(nodeId);
       long last = heldBack == nodeId && member != null ? member.sent : entries.size();
-      return new GroupView(term, leader, List.copyOf(members.values()), last, last, 0);
+      long uncommitted = leader > 0 && leader == stalled ? 1 : 0;
+      return new GroupView(
+          term, leader, List.copyOf(members.values()), last + uncommitted, last, 0);
     }
   }
 
@@ -207,7 +216,7 @@ final class SharedLogs {
 
     @Override
     public CompletionStage<ProposalResult> propose(long expectedTerm, byte[] entry) {
-      if (log.deposed == nodeId) {
+      if (log.deposed == nodeId || (log.leader == nodeId && log.stalled == nodeId)) {
         return new CompletableFuture<>();
       }
       if (log.leader != nodeId) {

@@ -292,7 +292,7 @@ public final class SampleCommands {
         new DeleteQueue("orders"),
         new SetConfig("key", "value", limits),
         new AddMember(new MemberRecord(73, "f-1", "n3:5556", "n3:5555", MemberRecord.Role.LEARNER)),
-        new RemoveMember(74, true),
+        new RemoveMember(74, true, 5),
         new CreateApiKey(key, 75),
         new RevokeApiKey("key-1", true, "key-2"),
         new SetApiKeyGrants(

@@ -7,6 +7,7 @@ import dev.vez.domain.command.Tick;
 import dev.vez.domain.config.GroupSettings;
 import dev.vez.domain.id.GroupId;
 import dev.vez.domain.statemachine.Proposal;
+import dev.vez.ports.consensus.Incarnation;
 import dev.vez.ports.result.Rejection;
 import dev.vez.ports.result.Result;
 import dev.vez.ports.runtime.InMemoryClockOffsetStore;
@@ -267,6 +268,7 @@ class GroupReplicaFailureTest {
         new GroupReplica<>(
             new GroupDefinition<>(
                 GroupId.DEFAULT,
+                Incarnation.STANDALONE,
                 new BecomeLeader(GroupSettings.DEFAULT, 1),
                 reader -> {
                   throw broken;

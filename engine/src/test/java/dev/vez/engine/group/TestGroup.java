@@ -9,6 +9,7 @@ import dev.vez.domain.statemachine.ApplyResult;
 import dev.vez.domain.statemachine.LogEntry;
 import dev.vez.domain.statemachine.Proposal;
 import dev.vez.engine.RecordingTelemetry;
+import dev.vez.ports.consensus.Incarnation;
 import dev.vez.ports.result.Rejection;
 import dev.vez.ports.runtime.Clock;
 import dev.vez.ports.runtime.InMemoryClockOffsetStore;
@@ -56,7 +57,10 @@ final class TestGroup implements GroupListener<ScriptedMachine> {
     replica =
         new GroupReplica<>(
             new GroupDefinition<>(
-                GroupId.DEFAULT, new BecomeLeader(GroupSettings.DEFAULT, 1), reader -> machine),
+                GroupId.DEFAULT,
+                Incarnation.STANDALONE,
+                new BecomeLeader(GroupSettings.DEFAULT, 1),
+                reader -> machine),
             new GroupPorts(
                 new BusyClock(),
                 clockOffset,

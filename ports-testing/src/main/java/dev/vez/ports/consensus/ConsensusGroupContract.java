@@ -32,7 +32,7 @@ public abstract class ConsensusGroupContract {
 
   /** Returns the single member. */
   protected List<GroupMember> initialMembers() {
-    return List.of(new GroupMember(1, "127.0.0.1:1", GroupMember.Role.VOTER));
+    return List.of(new GroupMember(1, 1, "127.0.0.1:1", GroupMember.Role.VOTER));
   }
 
   /** Waits until {@code condition} is true, or fails after a timeout. */
@@ -215,7 +215,8 @@ public abstract class ConsensusGroupContract {
 
   private Member startAndLead() {
     InMemoryStateStore store = stores.open(GROUP);
-    ConsensusGroup consensus = groups().open(GROUP, store.applied(), initialMembers());
+    ConsensusGroup consensus =
+        groups().open(GROUP, store.applied(), new Incarnation(1, initialMembers()));
     Member member =
         new Member(consensus, new RecordingListener(store), store, store.applied().index());
     members.add(member);

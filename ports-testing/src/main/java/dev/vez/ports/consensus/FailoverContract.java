@@ -45,7 +45,6 @@ public abstract class FailoverContract {
     cluster = new ReplicaCluster(this::open, this::address, this::await, this::runAll);
     cluster.startVoters(VOTERS);
     cluster.awaitLeader();
-    // A member without entries may have lost its disk, so its vote would not count.
     cluster.write(1);
     cluster.assertAgreed();
   }
@@ -53,8 +52,7 @@ public abstract class FailoverContract {
   @AfterEach
   void stopCluster() {
     cluster.close();
-    assertThat(cluster.replicas()).allSatisfy(it -> assertThat(it.violations()).isEmpty());
-    assertThat(cluster.refusedAndHeld()).as("reported as not appended, but committed").isEmpty();
+    cluster.assertNoViolations();
   }
 
   @Test

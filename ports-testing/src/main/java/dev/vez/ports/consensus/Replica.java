@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** One node of a test cluster: its disk, and its group while it is running. */
@@ -17,17 +18,23 @@ final class Replica {
       ConsensusGroupFactory groups, ConsensusGroup group, ReplicaListener listener) {}
 
   private final long nodeId;
+  private final long incarnation;
   private final ReplicaDisk disk = new ReplicaDisk();
   private final List<ReplicaListener> earlier = new ArrayList<>();
   private final Set<String> refused = ConcurrentHashMap.newKeySet();
-  private @Nullable Run run;
+  private volatile @Nullable Run run;
 
-  Replica(long nodeId) {
+  Replica(long nodeId, long incarnation) {
     this.nodeId = nodeId;
+    this.incarnation = incarnation;
   }
 
   long nodeId() {
     return nodeId;
+  }
+
+  long incarnation() {
+    return incarnation;
   }
 
   ReplicaDisk disk() {
@@ -57,7 +64,8 @@ final class Replica {
       throw new IllegalStateException("Expected node " + nodeId + " to be stopped");
     }
     ReplicaListener listener = new ReplicaListener(disk);
-    ConsensusGroup group = groups.open(number, disk.applied(), initialMembers);
+    ConsensusGroup group =
+        groups.open(number, disk.applied(), new Incarnation(incarnation, initialMembers));
     run = new Run(groups, group, listener);
     group.start(disk.applied().index(), listener);
   }
@@ -97,13 +105,16 @@ final class Replica {
 
   /** Returns the violations of the contract in all of its runs. */
   List<String> violations() {
-    List<String> all = new ArrayList<>();
-    earlier.forEach(listener -> all.addAll(listener.violations()));
-    Run current = run;
-    if (current != null) {
-      all.addAll(current.listener().violations());
-    }
-    return all;
+    return listeners().flatMap(it -> it.violations().stream()).toList();
+  }
+
+  /** Returns the terms in which it has been the leader. */
+  Stream<Long> termsLed() {
+    return listeners().flatMap(it -> it.termsLed().stream()).distinct();
+  }
+
+  private Stream<ReplicaListener> listeners() {
+    return Stream.concat(earlier.stream(), Stream.ofNullable(run).map(Run::listener));
   }
 
   private void end() {

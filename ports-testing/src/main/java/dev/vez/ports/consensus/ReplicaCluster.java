@@ -12,6 +12,7 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
@@ -21,6 +22,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongFunction;
+import java.util.stream.Stream;
 
 /** The nodes of one group in a test, and the entries that they have acknowledged. */
 final class ReplicaCluster {
@@ -39,6 +41,7 @@ final class ReplicaCluster {
   private final Consumer<List<Runnable>> all;
   private final SortedMap<Long, Replica> replicas = new TreeMap<>();
   private final SortedMap<Long, Heard> answered = new TreeMap<>();
+  private final List<Replica> deleted = new ArrayList<>();
   private int lastText;
 
   /**
@@ -60,7 +63,7 @@ final class ReplicaCluster {
   /** Starts nodes 1 to {@code count}, which form the group. */
   void startVoters(int count) {
     for (long nodeId = 1; nodeId <= count; nodeId++) {
-      replicas.put(nodeId, new Replica(nodeId));
+      replicas.put(nodeId, new Replica(nodeId, 1));
     }
     runAll(replicas.values().stream().<Runnable>map(it -> () -> start(it)).toList());
   }
@@ -72,7 +75,7 @@ final class ReplicaCluster {
 
   /** Starts a node with an empty store. */
   Replica startNew(long nodeId, List<GroupMember> initialMembers) {
-    Replica replica = new Replica(nodeId);
+    Replica replica = new Replica(nodeId, incarnationOf(nodeId));
     replicas.put(nodeId, replica);
     start(replica, initialMembers);
     return replica;
@@ -86,12 +89,30 @@ final class ReplicaCluster {
     replica.start(opener.apply(replica.nodeId()), GROUP, initialMembers);
   }
 
+  /** Deletes a running replica. The next one on its node is a new incarnation. */
+  void delete(long nodeId) {
+    replica(nodeId).stop();
+    deleted.add(replicas.remove(nodeId));
+    try (ConsensusGroupFactory groups = opener.apply(nodeId)) {
+      groups.delete(GROUP);
+    }
+  }
+
+  private long incarnationOf(long nodeId) {
+    return 1 + deleted.stream().filter(it -> it.nodeId() == nodeId).count();
+  }
+
+  Replica replica(long nodeId) {
+    return Objects.requireNonNull(replicas.get(nodeId));
+  }
+
   GroupMember voter(long nodeId) {
-    return new GroupMember(nodeId, addresses.apply(nodeId), GroupMember.Role.VOTER);
+    return new GroupMember(
+        nodeId, incarnationOf(nodeId), addresses.apply(nodeId), GroupMember.Role.VOTER);
   }
 
   GroupMember learner(long nodeId) {
-    return new GroupMember(nodeId, addresses.apply(nodeId), GroupMember.Role.LEARNER);
+    return voter(nodeId).as(GroupMember.Role.LEARNER);
   }
 
   Collection<Replica> replicas() {
@@ -245,7 +266,7 @@ final class ReplicaCluster {
   }
 
   void noteAnswered(Heard entry) {
-    assertThat(answered.put(entry.index(), entry)).isNull();
+    assertThat(answered.put(entry.index(), entry)).as("entry replaced by %s", entry).isNull();
   }
 
   /** Returns a text that was not proposed before, padded to a size. */
@@ -280,6 +301,16 @@ final class ReplicaCluster {
     members.forEach(it -> held.add(it.disk().entries()));
     int common = held.stream().mapToInt(List::size).min().orElse(0);
     assertThat(held.stream().map(entries -> entries.subList(0, common)).distinct()).hasSize(1);
+  }
+
+  /** Checks the rules that hold in every test. Call this after {@link #close}. */
+  void assertNoViolations() {
+    List<Replica> ever = Stream.concat(deleted.stream(), replicas.values().stream()).toList();
+    assertThat(ever).allSatisfy(it -> assertThat(it.violations()).isEmpty());
+    assertThat(ever.stream().flatMap(Replica::termsLed))
+        .as("terms of all leaders")
+        .doesNotHaveDuplicates();
+    assertThat(refusedAndHeld()).as("reported as not appended, but committed").isEmpty();
   }
 
   /** Returns entries that some node has although they were reported as not appended. */

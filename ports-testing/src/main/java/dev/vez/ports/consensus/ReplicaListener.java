@@ -23,6 +23,7 @@ final class ReplicaListener implements ConsensusListener {
   private final ReplicaDisk disk;
   private final AtomicBoolean busy = new AtomicBoolean();
   private final List<String> violations = new ArrayList<>();
+  private final List<Long> termsLed = new ArrayList<>();
   private long leaderTerm;
   private long lastLeaderTerm;
   private long leaderNodeId;
@@ -74,6 +75,7 @@ final class ReplicaListener implements ConsensusListener {
           }
           leaderTerm = term;
           lastLeaderTerm = term;
+          termsLed.add(term);
         });
   }
 
@@ -136,6 +138,10 @@ final class ReplicaListener implements ConsensusListener {
   /** Returns the term in which this node is the leader, 0 if it is not. */
   synchronized long leaderTerm() {
     return leaderTerm;
+  }
+
+  synchronized List<Long> termsLed() {
+    return List.copyOf(termsLed);
   }
 
   /** Returns the last reported leader, 0 if unknown. */

@@ -26,6 +26,14 @@ public final class InMemoryNetwork {
   private final List<Asked> asked = new CopyOnWriteArrayList<>();
   private final List<Watch> watches = new CopyOnWriteArrayList<>();
 
+  private volatile Filter filter = (_, _, _) -> true;
+
+  /** Decides which requests arrive. Called by the executor of the network. */
+  public interface Filter {
+    /** Whether a request from a node ID to an address arrives. */
+    boolean passes(long from, String to, PeerTransport.Lane lane);
+  }
+
   /** A request without a response so far. */
   private record Asked(String from, String to, CompletableFuture<PeerResponse> answer) {}
 
@@ -69,7 +77,12 @@ public final class InMemoryNetwork {
     paused.add(address);
   }
 
-  public void heal() {
+  /** Replaces the filter, which {@link #heal} does not affect. */
+  public void filter(Filter next) {
+    filter = next;
+  }
+
+  public synchronized void heal() {
     cutOff.clear();
     paused.clear();
     heldUp.forEach(wire::execute);
@@ -77,11 +90,13 @@ public final class InMemoryNetwork {
   }
 
   private void carry(String from, String to, Runnable arrival) {
-    if (paused.contains(from) || paused.contains(to)) {
-      heldUp.add(arrival);
-    } else {
-      wire.execute(arrival);
+    synchronized (this) {
+      if (paused.contains(from) || paused.contains(to)) {
+        heldUp.add(arrival);
+        return;
+      }
     }
+    wire.execute(arrival);
   }
 
   /** Returns the transport of a node. */
@@ -119,13 +134,16 @@ public final class InMemoryNetwork {
       CompletableFuture<PeerResponse> answer = new CompletableFuture<>();
       Asked entry = new Asked(from, to, answer);
       asked.add(entry);
-      carry(from, to, () -> take(entry, question));
+      carry(from, to, () -> take(entry, lane, question));
       return answer;
     }
 
-    private void take(Asked entry, Bytes question) {
+    private void take(Asked entry, Lane lane, Bytes question) {
       PeerService service = services.get(entry.to());
-      if (closed || service == null || !isReachable(from, entry.to())) {
+      if (closed
+          || service == null
+          || !isReachable(from, entry.to())
+          || !filter.passes(nodeId, entry.to(), lane)) {
         asked.remove(entry);
         entry.answer().complete(new PeerResponse.NotTaken("nobody answers at " + entry.to()));
         return;

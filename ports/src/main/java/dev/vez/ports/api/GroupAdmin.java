@@ -22,8 +22,10 @@ public interface GroupAdmin {
    *
    * @param hasLeader whether a node serves its calls
    * @param raft the Raft members and their progress; empty on a standalone node
+   * @param progress the next step of a move, or why there is none; empty if the group has its nodes
    */
-  record Status(NamedGroup group, boolean hasLeader, Optional<ClusterStatus.Group> raft) {}
+  record Status(
+      NamedGroup group, boolean hasLeader, Optional<ClusterStatus.Group> raft, String progress) {}
 
   /**
    * The named groups.
@@ -45,7 +47,7 @@ public interface GroupAdmin {
   CompletionStage<Result<Done>> addPatterns(String name, NamePatterns patterns);
 
   /**
-   * Starts to move a group. {@link #list} shows the progress.
+   * Starts to move a group, instead of an unfinished move. {@link #list} shows the progress.
    *
    * @param nodes three or five node IDs, the preferred leader first
    */

@@ -3,7 +3,6 @@ package dev.vez.ports.consensus;
 import dev.vez.ports.peers.PeerService;
 import dev.vez.ports.storage.AppliedPosition;
 import dev.vez.ports.storage.DamagedStoreException;
-import java.util.List;
 import java.util.Optional;
 
 /** Opens this node's replicas of the groups. Thread-safe. */
@@ -14,14 +13,12 @@ public interface ConsensusGroupFactory extends AutoCloseable {
    *
    * @param group number of the group
    * @param logged last position that the group's log is known to have had on this node
-   * @param initialMembers the members of a new group, identical on all of them. Ignored if this
-   *     node already has a log of the group, which then determines the members. If empty, this node
-   *     waits until a leader adds it, and does not vote before that
+   * @param incarnation must keep its ID until the log is deleted
    * @throws DamagedStoreException if the log is missing although it had entries: without it, the
    *     node could cast votes that contradict entries it has acknowledged. If only the end of the
    *     log is missing, the group reports this as a failure after its start
    */
-  ConsensusGroup open(int group, AppliedPosition logged, List<GroupMember> initialMembers);
+  ConsensusGroup open(int group, AppliedPosition logged, Incarnation incarnation);
 
   /**
    * Deletes the log and the snapshots of a group, which must be stopped or not open. Afterwards,

@@ -4,10 +4,12 @@ package dev.vez.ports.consensus;
  * A member of the group.
  *
  * @param nodeId the node ID, 1 or greater
+ * @param incarnation {@linkplain Incarnation#id identifies} the replica among those that the node
+ *     has had
  * @param address address of its consensus library, as {@code host:port}
  * @param role voter or learner
  */
-public record GroupMember(long nodeId, String address, Role role) {
+public record GroupMember(long nodeId, long incarnation, String address, Role role) {
 
   /** Role of a member. */
   public enum Role {
@@ -24,5 +26,15 @@ public record GroupMember(long nodeId, String address, Role role) {
     if (address.isEmpty()) {
       throw new IllegalArgumentException("The address of node " + nodeId + " is empty");
     }
+  }
+
+  /** Whether another member is the same replica, whatever its role. */
+  public boolean isSameReplica(GroupMember other) {
+    return nodeId == other.nodeId && incarnation == other.incarnation;
+  }
+
+  /** Returns the same replica in another role. */
+  public GroupMember as(Role next) {
+    return new GroupMember(nodeId, incarnation, address, next);
   }
 }

@@ -10,11 +10,14 @@ public sealed interface MembershipChange {
   record AddLearner(GroupMember learner) implements MembershipChange {}
 
   /**
-   * Makes a learner or a new node a voter. Completes only once it has caught up with the leader, so
-   * that a node with an empty log never counts towards the majority.
+   * Makes a learner or a new node a voter, once it has every entry that was committed before the
+   * change began. After a failure, a learner may have left the group.
    */
   record AddVoter(GroupMember voter) implements MembershipChange {}
 
-  /** Removes a node, which may be the leader. The node keeps its stored data. */
+  /**
+   * Removes a node, which may be the leader. The node keeps its stored data. Fails while another
+   * change is pending, even if the node is not a member.
+   */
   record Remove(long nodeId) implements MembershipChange {}
 }

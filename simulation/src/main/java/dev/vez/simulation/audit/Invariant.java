@@ -193,6 +193,8 @@ public enum Invariant {
   DELETED_GROUP_EMPTY("A deleted Raft group has no queue, and so no accepted message."),
   NO_VOTE_AFTER_DATA_LOSS(
       "No node deletes a replica that has a vote, and no empty replica inherits the vote of an earlier one."),
+  MOVE_KEEPS_VOTERS(
+      "A named group with three voters never gives up one that is on a node of the cluster."),
   GROUPS_INDEPENDENT(
       "A Raft group commits entries, whatever happens to the others, if it has a connected majority with a node that has reached its fence."),
   GROUP_CHANGES_COMPLETE(

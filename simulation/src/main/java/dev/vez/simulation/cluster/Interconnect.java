@@ -1,11 +1,14 @@
 package dev.vez.simulation.cluster;
 
 import dev.vez.domain.id.GroupId;
+import dev.vez.domain.record.MemberRecord;
 import dev.vez.domain.record.NamedGroup;
+import dev.vez.domain.record.Placement;
 import dev.vez.engine.cluster.membership.JoinClient;
 import dev.vez.ports.consensus.ConsensusGroup;
 import dev.vez.ports.consensus.ConsensusGroupFactory;
 import dev.vez.ports.consensus.GroupMember;
+import dev.vez.ports.consensus.Incarnation;
 import dev.vez.ports.consensus.MembershipChange;
 import dev.vez.ports.peers.PeerService;
 import dev.vez.ports.peers.PeerTransport;
@@ -68,12 +71,12 @@ final class Interconnect implements Replication {
   public ConsensusGroupFactory node(int nodeId, IntPredicate hasRoom) {
     return new ConsensusGroupFactory() {
       @Override
-      public ConsensusGroup open(int group, AppliedPosition applied, List<GroupMember> founders) {
+      public ConsensusGroup open(int group, AppliedPosition applied, Incarnation incarnation) {
         // Without calls between nodes, no node can join later, so all of them found the cluster.
         ConsensusGroup member =
             networkOf(group)
                 .node(nodeId, hasRoom)
-                .open(group, applied, peers == null ? members : founders);
+                .open(group, applied, peers == null ? new Incarnation(1, members) : incarnation);
         if (group == GroupId.DEFAULT.number()) {
           opened.put(nodeId, member);
         }
@@ -147,8 +150,15 @@ final class Interconnect implements Replication {
   }
 
   /** Creates the logs of the nodes that found the cluster. They begin with a checkpoint. */
-  void createLogs(int group, Path checkpoint, AppliedPosition position) {
-    List<GroupMember> founders = peers == null ? members : members.subList(0, 1);
+  void createLogs(int group, MemberRecord first, Path checkpoint, AppliedPosition position) {
+    long incarnation =
+        group == GroupId.DEFAULT.number() ? first.incarnation() : Placement.FIRST_INCARNATION;
+    List<GroupMember> founders =
+        peers == null
+            ? members
+            : List.of(
+                new GroupMember(
+                    first.nodeId(), incarnation, first.address(), GroupMember.Role.VOTER));
     founders.forEach(
         each -> networkOf(group).createLog(each.nodeId(), checkpoint, position, founders));
   }
@@ -268,7 +278,7 @@ final class Interconnect implements Replication {
     world.faults().count(FaultKind.MEMBERSHIP_CHANGE);
     MembershipChange change = restoring(leader);
     if (change instanceof MembershipChange.AddVoter(var voter) && chance().percent(30)) {
-      change = new MembershipChange.AddLearner(learner(voter));
+      change = new MembershipChange.AddLearner(voter.as(GroupMember.Role.LEARNER));
     } else if (change == null) {
       if (count < 3) {
         // If the remaining node did not learn of the removal, it could never win an election.
@@ -329,10 +339,6 @@ final class Interconnect implements Replication {
   }
 
   private static GroupMember voter(int id) {
-    return new GroupMember(id, SimulatedCluster.address(id), GroupMember.Role.VOTER);
-  }
-
-  private static GroupMember learner(GroupMember voter) {
-    return new GroupMember(voter.nodeId(), voter.address(), GroupMember.Role.LEARNER);
+    return new GroupMember(id, 1, SimulatedCluster.address(id), GroupMember.Role.VOTER);
   }
 }

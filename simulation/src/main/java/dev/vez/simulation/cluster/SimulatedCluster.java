@@ -120,7 +120,7 @@ public final class SimulatedCluster {
     AppliedPosition position = nodes.getFirst().restore(group, backup, restored);
     Interconnect links = interconnect;
     if (links != null) {
-      links.createLogs(group, restored, position);
+      links.createLogs(group, nodes.getFirst().member(), restored, position);
     }
   }
 

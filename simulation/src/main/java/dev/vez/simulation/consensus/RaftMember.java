@@ -20,7 +20,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
-/** One incarnation of one member: votes, stands for election and follows a leader. */
+/** One run of one member: votes, stands for election and follows a leader. */
 final class RaftMember implements ConsensusGroup {
 
   /** Time after which a lost message is detected. */
@@ -35,6 +35,7 @@ final class RaftMember implements ConsensusGroup {
   private final RaftNetwork network;
   private final RaftDisk disk;
   private final long nodeId;
+  private final long incarnation;
   private final ProposalQueue proposals;
   private final EntryDelivery handingOver;
   private @Nullable ConsensusListener listener;
@@ -54,11 +55,13 @@ final class RaftMember implements ConsensusGroup {
       RaftNetwork network,
       RaftDisk disk,
       long nodeId,
+      long incarnation,
       AppliedPosition applied,
       BooleanSupplier hasRoom) {
     this.network = network;
     this.disk = disk;
     this.nodeId = nodeId;
+    this.incarnation = incarnation;
     this.commitIndex = Math.max(applied.index(), disk.snapshotIndex());
     this.proposals = new ProposalQueue(this, network);
     this.handingOver = new EntryDelivery(this, network, disk, proposals, applied.index(), hasRoom);
@@ -209,8 +212,8 @@ final class RaftMember implements ConsensusGroup {
     return disk.members().stream().filter(it -> it.role() == Role.VOTER).toList();
   }
 
-  boolean hasMember(long node) {
-    return disk.members().stream().anyMatch(it -> it.nodeId() == node);
+  boolean is(GroupMember member) {
+    return member.nodeId() == nodeId && member.incarnation() == incarnation;
   }
 
   private boolean isVoter(long node) {
@@ -265,7 +268,7 @@ final class RaftMember implements ConsensusGroup {
       if (voter.nodeId() != nodeId) {
         network.send(
             this,
-            voter.nodeId(),
+            voter,
             other -> other.onVoteRequest(term, this, disk.lastIndex(), disk.lastTerm(), disrupts),
             () -> {});
       }
@@ -277,15 +280,15 @@ final class RaftMember implements ConsensusGroup {
    * nobody else has all entries (Ongaro 2014, section 4.2.2).
    */
   private boolean canStand() {
-    return isVoter(nodeId)
+    return voters().stream().anyMatch(this::is)
         || disk.membersAt(Math.max(commitIndex, disk.snapshotIndex())).stream()
-            .anyMatch(it -> it.nodeId() == nodeId && it.role() == Role.VOTER);
+            .anyMatch(it -> is(it) && it.role() == Role.VOTER);
   }
 
   private boolean wouldWin() {
     long willing =
         voters().stream()
-            .map(voter -> voter.nodeId() == nodeId ? this : network.reachable(this, voter.nodeId()))
+            .map(voter -> is(voter) ? this : network.reachable(this, voter))
             .filter(it -> it != null && it.isWilling(disk.lastIndex(), disk.lastTerm()))
             .count();
     return willing > voters().size() / 2;
@@ -302,8 +305,7 @@ final class RaftMember implements ConsensusGroup {
 
   private void onVoteRequest(
       long term, RaftMember candidate, long lastIndex, long lastTerm, boolean disrupts) {
-    boolean isStranger = disk.members().isEmpty() && disk.lastIndex() == 0;
-    if (isStranger || term < disk.term() || (!disrupts && network.hearsLeader(this))) {
+    if (term < disk.term() || (!disrupts && network.hearsLeader(this))) {
       return;
     }
     if (term > disk.term()) {
@@ -450,8 +452,8 @@ final class RaftMember implements ConsensusGroup {
   }
 
   /**
-   * Responds to the incarnation of the leader that sent the request. If that one is gone or the
-   * response is lost, the leader sends again.
+   * Responds to the run of the leader that sent the request. If that one is gone or the response is
+   * lost, the leader sends again.
    */
   private void reply(RaftMember leader, RaftNetwork.Arrival arrival) {
     network.send(

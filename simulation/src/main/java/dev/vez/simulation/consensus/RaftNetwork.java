@@ -1,5 +1,7 @@
 package dev.vez.simulation.consensus;
 
+import dev.vez.domain.record.NamedGroup;
+import dev.vez.domain.record.Placement;
 import dev.vez.ports.consensus.ConsensusGroupFactory;
 import dev.vez.ports.consensus.GroupMember;
 import dev.vez.ports.storage.AppliedPosition;
@@ -64,7 +66,8 @@ public final class RaftNetwork {
    * @param hasRoom whether the group on this node can accept another entry without blocking
    */
   public ConsensusGroupFactory node(long nodeId, IntPredicate hasRoom) {
-    return (group, applied, initialMembers) -> {
+    return (group, applied, incarnation) -> {
+      List<GroupMember> initialMembers = incarnation.founders();
       if (erased.remove(nodeId) && (!initialMembers.isEmpty() || voters().contains(nodeId))) {
         breach("Node " + nodeId + " has lost its log, but starts as a voter");
       }
@@ -73,7 +76,8 @@ public final class RaftNetwork {
       }
       RaftDisk disk = disks.computeIfAbsent(nodeId, _ -> new RaftDisk());
       disk.form(initialMembers);
-      return new RaftMember(this, disk, nodeId, applied, () -> hasRoom.test(group));
+      return new RaftMember(
+          this, disk, nodeId, incarnation.id(), applied, () -> hasRoom.test(group));
     };
   }
 
@@ -119,7 +123,25 @@ public final class RaftNetwork {
   void committed(long index, List<GroupMember> members) {
     if (index > committedIndex) {
       committedIndex = index;
+      checkRemovals(members);
       committedMembers = members;
+    }
+  }
+
+  /** A named group has at least three nodes, unless the cluster has fewer. */
+  private void checkRemovals(List<GroupMember> next) {
+    NamedGroup group = world.groups().directory().find(world.group());
+    for (GroupMember voter : committedMembers) {
+      Placement.Replica replica = group == null ? null : group.placement().on(voter.nodeId());
+      if (replica != null
+          && next.size() < Placement.DEFAULT_SIZE
+          && !next.contains(voter)
+          && world.groups().isOnMember(replica)) {
+        world.happened(
+            new Event.Breached(
+                Invariant.MOVE_KEEPS_VOTERS,
+                "Node " + voter.nodeId() + " was removed, which leaves only " + next));
+      }
     }
   }
 
@@ -199,12 +221,18 @@ public final class RaftNetwork {
         : other;
   }
 
+  /** Returns a reachable member only if it is this incarnation. */
+  @Nullable RaftMember reachable(RaftMember from, GroupMember to) {
+    RaftMember other = reachable(from, to.nodeId());
+    return other != null && other.is(to) ? other : null;
+  }
+
   /** Returns another member that is the leader and can reach {@code member}, or null. */
   @Nullable RaftMember leaderOf(RaftMember member) {
     for (RaftMember other : running.values()) {
       if (other.isLeader()
           && other.term() >= member.term()
-          && other.hasMember(member.nodeId())
+          && other.view().members().stream().anyMatch(member::is)
           && reachable(other, member.nodeId()) == member) {
         return other;
       }
@@ -216,6 +244,21 @@ public final class RaftNetwork {
   boolean hearsLeader(RaftMember member) {
     RaftMember leader = reachable(member, member.knownLeader());
     return member.isLeader() || (leader != null && leader.isLeaderIn(member.term()));
+  }
+
+  /** Sends a request, which another incarnation rejects. */
+  void send(RaftMember from, GroupMember to, Arrival arrival, Runnable loss) {
+    send(
+        from,
+        to.nodeId(),
+        other -> {
+          if (other.is(to)) {
+            arrival.at(other);
+          } else {
+            world.afterMicros(RaftMember.RETRY_MICROS, loss);
+          }
+        },
+        loss);
   }
 
   /**

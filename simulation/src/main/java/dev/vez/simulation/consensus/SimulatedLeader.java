@@ -15,20 +15,26 @@ import org.jspecify.annotations.Nullable;
 final class SimulatedLeader {
 
   private static final int ENTRIES_PER_MESSAGE_MAX = 64;
+
+  /** How many entries a new voter may lack, as with both libraries. */
+  private static final int CATCH_UP_ENTRIES = 16;
+
   private static final long LOOK_MICROS = 1_000_000;
 
   /** State of another member as known to the leader. */
   private static final class Peer {
+    final GroupMember replica;
     long next;
     long match;
     long toldCommit;
     boolean inFlight;
     long sentAtNanos;
 
-    /** The incarnation that was last seen. A restarted member does not know the commit index. */
+    /** The run that was last seen. A restarted member does not know the commit index. */
     @Nullable RaftMember run;
 
-    Peer(long next) {
+    Peer(GroupMember replica, long next) {
+      this.replica = replica;
       this.next = next;
     }
   }
@@ -40,6 +46,9 @@ final class SimulatedLeader {
 
     /** Node that must catch up first, 0 for none. */
     long newcomer;
+
+    /** The commit index when the change began, which that node must reach. */
+    long required;
 
     /** Log index, 0 until the change is appended. */
     long index;
@@ -106,19 +115,20 @@ final class SimulatedLeader {
   }
 
   CompletionStage<ChangeResult> change(MembershipChange wanted) {
-    if (isDone(wanted)) {
-      return CompletableFuture.completedFuture(new ChangeResult.Done());
-    }
     if (change != null || member.commitIndex() < openingIndex) {
       return CompletableFuture.completedFuture(
           new ChangeResult.Failed(
               "another membership change or the start of the term is in progress"));
     }
+    if (isDone(wanted)) {
+      return CompletableFuture.completedFuture(new ChangeResult.Done());
+    }
     Change begun = new Change(wanted);
     change = begun;
     if (wanted instanceof MembershipChange.AddVoter(var voter)) {
       begun.newcomer = voter.nodeId();
-      peers.computeIfAbsent(voter.nodeId(), _ -> new Peer(disk.lastIndex() + 1));
+      begun.required = member.commitIndex();
+      peers.computeIfAbsent(voter.nodeId(), _ -> new Peer(voter, disk.lastIndex() + 1));
       send(voter.nodeId());
     }
     network
@@ -191,7 +201,10 @@ final class SimulatedLeader {
       return;
     }
     Peer newcomer = peers.get(current.newcomer);
-    if (current.newcomer == 0 || (newcomer != null && newcomer.match == disk.lastIndex())) {
+    if (current.newcomer == 0
+        || (newcomer != null
+            && newcomer.match
+                >= Math.max(current.required, member.commitIndex() - CATCH_UP_ENTRIES))) {
       current.index = append(new RaftLogEntry.Members(term, changed(current.wanted)));
       refreshPeers();
       replicate();
@@ -231,7 +244,7 @@ final class SimulatedLeader {
                     && disk.members().stream().noneMatch(it -> it.nodeId() == id));
     for (GroupMember each : disk.members()) {
       if (each.nodeId() != member.nodeId()) {
-        peers.computeIfAbsent(each.nodeId(), _ -> new Peer(disk.lastIndex() + 1));
+        peers.computeIfAbsent(each.nodeId(), _ -> new Peer(each, disk.lastIndex() + 1));
       }
     }
   }
@@ -254,7 +267,7 @@ final class SimulatedLeader {
       }
       network.send(
           member,
-          follower,
+          peer.replica,
           other -> other.onSnapshot(term, snapshot, member),
           () -> member.onSilence(follower));
       return;
@@ -266,7 +279,7 @@ final class SimulatedLeader {
             term, previous, disk.termAt(previous), disk.entries(peer.next, last), commit);
     network.send(
         member,
-        follower,
+        peer.replica,
         other -> other.onAppend(message, member),
         () -> member.onSilence(follower));
   }
@@ -330,7 +343,7 @@ final class SimulatedLeader {
     long before = network.world().nowNanos() - TimeUnit.MICROSECONDS.toNanos(LOOK_MICROS);
     peers.forEach(
         (id, peer) -> {
-          RaftMember run = network.reachable(member, id);
+          RaftMember run = network.reachable(member, peer.replica);
           if (run != null && !run.equals(peer.run)) {
             peer.run = run;
             peer.toldCommit = 0;
@@ -346,10 +359,7 @@ final class SimulatedLeader {
     List<GroupMember> voters = member.voters();
     long reached =
         voters.stream()
-            .filter(
-                it ->
-                    it.nodeId() == member.nodeId()
-                        || network.reachable(member, it.nodeId()) != null)
+            .filter(it -> it.nodeId() == member.nodeId() || network.reachable(member, it) != null)
             .count();
     return reached > voters.size() / 2;
   }

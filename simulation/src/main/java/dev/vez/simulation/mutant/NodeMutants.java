@@ -2,7 +2,9 @@ package dev.vez.simulation.mutant;
 
 import dev.vez.domain.id.GroupId;
 import dev.vez.domain.statemachine.Proposal;
+import dev.vez.ports.consensus.ChangeResult;
 import dev.vez.ports.consensus.ConsensusGroup;
+import dev.vez.ports.consensus.MembershipChange;
 import dev.vez.ports.consensus.ProposalResult;
 import dev.vez.ports.hooks.EnqueueHook;
 import dev.vez.ports.hooks.EnqueueHookOutput;
@@ -42,11 +44,19 @@ final class NodeMutants {
                 "A node deletes its Raft log when it starts.",
                 Wrappers.library(
                     (library, _) ->
-                        (group, logged, members) -> {
+                        (group, logged, incarnation) -> {
                           library.delete(group);
-                          return library.open(group, logged, members);
+                          return library.open(group, logged, incarnation);
                         }))
             .when(it -> it.nodes() > 1 && it.faults().crashOneInEvents() > 0),
+        new Mutant(
+                Invariant.MOVE_KEEPS_VOTERS,
+                "voter-removed-before-its-replacement",
+                "A group that moves removes a voter before it adds one.",
+                Wrappers.consensus(
+                    (group, number) ->
+                        number == GroupId.DEFAULT.number() ? group : removingFirst(group)))
+            .whenGroups(it -> it.moveEveryMillis() > 0),
         new Mutant(
                 Invariant.GROUPS_INDEPENDENT,
                 "only-default-commits",
@@ -73,9 +83,9 @@ final class NodeMutants {
     return Wrappers.library(
         (library, chance) -> {
           long behindMicros = chance.between(0, 1_000);
-          return (group, logged, members) ->
+          return (group, logged, incarnation) ->
               Wrappers.applying(
-                  library.open(group, logged, members),
+                  library.open(group, logged, incarnation),
                   (it, _) ->
                       new Proposal(
                           it.expectedTerm(),
@@ -83,6 +93,17 @@ final class NodeMutants {
                           it.logTimeMicros() - behindMicros,
                           it.commands()));
         });
+  }
+
+  private static ConsensusGroup removingFirst(ConsensusGroup group) {
+    return new ForwardingGroup(group) {
+      @Override
+      public CompletionStage<ChangeResult> changeMembers(MembershipChange change) {
+        List<Long> voters = view().voters();
+        return super.changeMembers(
+            voters.size() == 3 ? new MembershipChange.Remove(voters.getLast()) : change);
+      }
+    };
   }
 
   private static ConsensusGroup neverCommitting(ConsensusGroup group) {

@@ -8,7 +8,7 @@ import dev.vez.engine.codec.LogEntryCodec;
 import dev.vez.ports.api.Messaging;
 import dev.vez.ports.consensus.ConsensusGroup;
 import dev.vez.ports.consensus.ConsensusGroupFactory;
-import dev.vez.ports.consensus.GroupMember;
+import dev.vez.ports.consensus.Incarnation;
 import dev.vez.ports.consensus.ProposalResult;
 import dev.vez.ports.hooks.HookCompiler;
 import dev.vez.ports.hooks.ScriptConfig;
@@ -64,7 +64,8 @@ final class Wrappers {
   static NodeFactory consensus(BiFunction<ConsensusGroup, Integer, ConsensusGroup> wrap) {
     return library(
         (library, _) ->
-            (group, logged, members) -> wrap.apply(library.open(group, logged, members), group));
+            (group, logged, incarnation) ->
+                wrap.apply(library.open(group, logged, incarnation), group));
   }
 
   /** Changes each committed entry, given its term. The checks still see the original. */
@@ -170,8 +171,8 @@ final class Wrappers {
       implements ConsensusGroupFactory {
 
     @Override
-    public ConsensusGroup open(int group, AppliedPosition logged, List<GroupMember> members) {
-      return opening.open(group, logged, members);
+    public ConsensusGroup open(int group, AppliedPosition logged, Incarnation incarnation) {
+      return opening.open(group, logged, incarnation);
     }
 
     @Override

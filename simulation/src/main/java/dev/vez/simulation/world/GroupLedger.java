@@ -9,6 +9,7 @@ import dev.vez.domain.record.FenceRecord;
 import dev.vez.domain.record.LeaseRecord;
 import dev.vez.domain.record.MemberRecord;
 import dev.vez.domain.record.Mutation;
+import dev.vez.domain.record.Placement;
 import dev.vez.domain.record.RecordKey;
 import dev.vez.domain.record.SettingsRecord;
 import dev.vez.domain.record.StateRecord;
@@ -63,6 +64,14 @@ public final class GroupLedger {
   /** Whether a node belongs to the cluster, with this data folder. */
   public boolean isMember(MemberRecord node) {
     return node.equals(recordsOf(GroupId.DEFAULT.number()).get(node.key()));
+  }
+
+  /** Whether a replica is on a node of the cluster. */
+  public boolean isOnMember(Placement.Replica replica) {
+    return recordsOf(GroupId.DEFAULT.number()).get(new RecordKey.OfMember(replica.nodeId()))
+            instanceof MemberRecord node
+        && !node.isAway()
+        && node.folderId().equals(replica.folderId());
   }
 
   /** Whether a named group has neither queues nor settings. */

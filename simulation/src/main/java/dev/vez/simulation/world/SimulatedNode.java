@@ -19,7 +19,7 @@ import dev.vez.ports.api.CallRouter;
 import dev.vez.ports.api.Messaging;
 import dev.vez.ports.consensus.ConsensusGroup;
 import dev.vez.ports.consensus.ConsensusGroupFactory;
-import dev.vez.ports.consensus.GroupMember;
+import dev.vez.ports.consensus.Incarnation;
 import dev.vez.ports.peers.PeerTransport;
 import dev.vez.ports.runtime.FakeCronParser;
 import dev.vez.ports.runtime.VirtualProcess;
@@ -404,8 +404,9 @@ public final class SimulatedNode {
                     threads.waitingIn(group) + 1 < setup.options().group().unappliedEntriesMax());
     return new ConsensusGroupFactory() {
       @Override
-      public ConsensusGroup open(int group, AppliedPosition applied, List<GroupMember> members) {
-        return new WatchedGroup(library.open(group, applied, members), world.of(group).logWatch());
+      public ConsensusGroup open(int group, AppliedPosition applied, Incarnation incarnation) {
+        return new WatchedGroup(
+            library.open(group, applied, incarnation), world.of(group).logWatch());
       }
 
       @Override

@@ -110,7 +110,7 @@ final class TiersTest {
   }
 
   private static void assertTiers(String row) {
-    List<String> tests = find("`(\\w+(?:Test|IT))`", row);
+    List<String> tests = find("`(\\w+(?:Test|IT|Contract))`", row);
     assertThat(tests).isSubsetOf(SOURCES.stream().map(Source::name).toList());
     assertThat(find("`([a-z-]+)`", row.replaceFirst("\\|.*?\\|", "")))
         .as("the tiers of %s", tests)

@@ -70,6 +70,7 @@ final class GroupAdminMethods {
               .addAllLimits(group.patterns().limits())
               .addAllNodes(group.placement().wantedNodes())
               .addAllLeavingNodes(group.placement().leavingNodes())
+              .setProgress(status.progress())
               .setHasLeader(status.hasLeader());
       status.raft().map(ClusterAdminMethods::group).ifPresent(info::setRaft);
     }

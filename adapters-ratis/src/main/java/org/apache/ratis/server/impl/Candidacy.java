@@ -10,7 +10,7 @@ import org.apache.ratis.server.RaftServer;
  * candidate has failed, because it compares the term of the last log entry with the current term.
  *
  * <p>If this stops working, a failed leader is replaced only after the election timeout, and a
- * founder that has lost its disk can elect itself and commit entries alone.
+ * single voter can append entries before its log has been checked.
  */
 public final class Candidacy {
 

@@ -2,55 +2,88 @@ package org.apache.ratis.server.impl;
 
 import dev.vez.ports.consensus.SnapshotSchedule;
 import java.lang.invoke.MethodHandle;
-import java.lang.invoke.VarHandle;
 import java.util.Collection;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
 import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftConfiguration;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.leader.LogAppender;
-import org.apache.ratis.util.LifeCycle;
-import org.jspecify.annotations.Nullable;
 
 /** Works around defects in how the leader of Ratis 3.3.0 tracks its followers. */
 public final class Followers {
 
   private static final MethodHandle ADD_SENDERS =
       PrivateFields.method(LeaderStateImpl.class, "addAndStartSenders", Collection.class);
-  private static final MethodHandle START_AS =
-      PrivateFields.method(RaftServerImpl.class, "startAsPeer", RaftPeerRole.class);
-
-  private static final VarHandle LIFE_CYCLE = PrivateFields.of(RaftServerImpl.class, "lifeCycle");
+  private static final MethodHandle UPDATE_SENDERS =
+      PrivateFields.method(LeaderStateImpl.class, "updateSenders", RaftConfigurationImpl.class);
 
   private Followers() {}
 
   /**
-   * Marks all members as caught up. Ratis never marks learners, and does not mark a voter again
+   * Call this on the leader before each membership change.
+   *
+   * <p>Marks all members as caught up. Ratis never marks learners, and does not mark a voter again
    * after it has restarted the log appender for it. If a node that is being added then fails to
-   * catch up, Ratis stops replicating to every follower without the mark. Does nothing unless this
-   * node is the leader.
+   * catch up, Ratis stops replicating to every follower without the mark.
+   *
+   * <p>Stops replicating to former members. A leader that was elected during their removal keeps
+   * doing so, and fails for good when it adds one of them again.
+   *
+   * <p>Ratis adds a node that lacks a fixed number of entries, however large they are, but only if
+   * it has the latest configuration. So that configuration is restated at the commit index.
    */
-  public static void keep(RaftServer.Division division) {
+  public static void prepareChange(RaftServer.Division division) {
     RaftServerImpl member = (RaftServerImpl) division;
-    note(member, _ -> true);
+    synchronized (member) {
+      note(member, _ -> true);
+      RaftConfigurationImpl members = member.getRaftConf();
+      member
+          .getRole()
+          .getLeaderState()
+          .filter(leader -> members.isStable() && !leader.inStagingState())
+          .ifPresent(leader -> PrivateFields.call(UPDATE_SENDERS, leader, members));
+      long committed = member.getRaftLog().getLastCommittedIndex();
+      if (members.isStable() && members.getLogEntryIndex() < committed) {
+        member
+            .getState()
+            .setRaftConf(
+                RaftConfigurationImpl.newBuilder()
+                    .setConf(members.getConf())
+                    .setLogEntryIndex(committed)
+                    .build());
+      }
+    }
+  }
+
+  /**
+   * Continues with the log, because the receiver of a snapshot has already committed its entries.
+   */
+  public static void skipSnapshot(RaftServer.Division division, InstallSnapshotRequestProto sent) {
+    followers((RaftServerImpl) division)
+        .filter(each -> each.getId().toByteString().equals(sent.getServerRequest().getReplyId()))
+        .forEach(each -> each.setSnapshotIndex(sent.getSnapshotChunk().getTermIndex().getIndex()));
   }
 
   /**
    * Marks members that have received the latest configuration as caught up. After Ratis has
-   * restarted a log appender, the follower does not vote until it is marked again (RATIS-2283).
-   * Does nothing unless this node is the leader.
+   * restarted a log appender, a new follower does not stand for election until it is marked again
+   * (RATIS-2283). Does nothing unless this node is the leader.
    */
   public static void noteLevel(RaftServer.Division division) {
     RaftServerImpl member = (RaftServerImpl) division;
     if (followers(member).allMatch(FollowerInfoImpl::isCaughtUp)) {
       return;
     }
+    // Ratis advances the match index only when it sends entries, so in an idle group it would never
+    // add a node that already has all of them.
+    followers(member).forEach(each -> each.updateMatchIndex(each.getCommitIndex()));
     note(member, follower -> follower.getMatchIndex() >= division.getRaftConf().getLogEntryIndex());
   }
 
@@ -114,78 +147,6 @@ public final class Followers {
           .getLeaderState()
           .ifPresent(leader -> PrivateFields.call(ADD_SENDERS, leader, peers));
     }
-  }
-
-  /**
-   * Lets the second member of a group vote if it restarted while it was joining. Ratis makes such a
-   * node wait for a leader, but the only other member cannot win an election without its vote, so
-   * both would wait forever.
-   *
-   * <p>All other nodes continue to wait. A node without a log may have lost it. And if a node
-   * receives its log from a leader that this log does not list, the members it does list may have
-   * been removed long ago.
-   */
-  public static void admit(RaftServer.Division division) {
-    RaftServerImpl member = (RaftServerImpl) division;
-    if (isAdmitted(member) || !SnapshotReadiness.isStarted(division)) {
-      return;
-    }
-    synchronized (member) {
-      if (isAdmitted(member)) {
-        return;
-      }
-      boolean isWaiting = member.getInfo().getLifeCycleState() == LifeCycle.State.STARTING;
-      RaftPeerRole role = roleOf(member);
-      if (!isWaiting && role != null && (hearsMember(member) || isOneOfTwo(member))) {
-        member.getRole().transitionRole(role);
-        member.getRole().startFollowerState(member, "admitted");
-      } else if (isWaiting && role != null && isOneOfTwo(member)) {
-        PrivateFields.call(START_AS, member, role);
-      } else if (isWaiting
-          && isOneOfTwo(member)
-          && member.getInfo().getLeaderId() == null
-          && member.getRaftLog().getLastEntryTermIndex() != null) {
-        // RUNNING allows it to vote. It must not stand for election, as it does not know yet that
-        // it is a member.
-        ((LifeCycle) LIFE_CYCLE.get(member)).transition(LifeCycle.State.RUNNING);
-      }
-    }
-  }
-
-  /** Whether the current leader is a member according to this node's log. */
-  private static boolean hearsMember(RaftServer.Division member) {
-    RaftPeerId leader = member.getInfo().getLeaderId();
-    return leader != null && isMember(member, leader);
-  }
-
-  /** Whether this node's log names exactly one other voter, and no other node is the leader. */
-  private static boolean isOneOfTwo(RaftServer.Division member) {
-    List<RaftPeerId> others =
-        member.getRaftConf().getAllPeers(RaftPeerRole.FOLLOWER).stream()
-            .map(RaftPeer::getId)
-            .filter(id -> !id.equals(member.getId()))
-            .toList();
-    RaftPeerId leader = member.getInfo().getLeaderId();
-    return others.size() == 1 && (leader == null || others.contains(leader));
-  }
-
-  /** Whether the division runs with everything that its role requires. */
-  private static boolean isAdmitted(RaftServerImpl member) {
-    return member.getInfo().getLifeCycleState() == LifeCycle.State.RUNNING
-        && (!member.getInfo().isFollower()
-            || member.getRole().getFollowerState().isPresent()
-            || roleOf(member) == null);
-  }
-
-  /** Returns this node's role according to its log, or null if it is not a member. */
-  private static @Nullable RaftPeerRole roleOf(RaftServer.Division member) {
-    return Stream.of(RaftPeerRole.FOLLOWER, RaftPeerRole.LISTENER)
-        .filter(
-            role ->
-                member.getRaftConf().getCurrentPeers(role).stream()
-                    .anyMatch(peer -> peer.getId().equals(member.getId())))
-        .findFirst()
-        .orElse(null);
   }
 
   private static Stream<FollowerInfoImpl> followers(RaftServerImpl member) {

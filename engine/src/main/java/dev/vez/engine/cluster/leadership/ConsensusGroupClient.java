@@ -88,7 +88,7 @@ public final class ConsensusGroupClient {
    * working replica and all committed entries are not a majority. Those voters could then neither
    * elect a leader nor remove the node, or the node may hold the only other copy of an entry.
    */
-  public CompletionStage<Boolean> needs(long node) {
+  public CompletionStage<Boolean> needsDataOf(long node) {
     return isLeading()
         ? hasMajorityWithout(node, viewHere()).thenApply(isDispensable -> !isDispensable)
         : CompletableFuture.completedFuture(true);
@@ -177,6 +177,7 @@ public final class ConsensusGroupClient {
         state ->
             new NodeState(
                 view,
+                replica == null ? 0 : replica.runningIncarnation(),
                 host.groupsMax(),
                 host.newestMachineVersion(),
                 host.isDiskNearlyFull().getAsBoolean(),

@@ -5,13 +5,13 @@ import dev.vez.domain.record.NamedGroup;
 import dev.vez.domain.record.Placement;
 import dev.vez.engine.catalogue.MemberView;
 import dev.vez.engine.cluster.leadership.ConsensusGroupClient;
-import dev.vez.engine.cluster.membership.ReplicaPlacement.Step;
 import dev.vez.engine.cluster.peer.NodeReports;
 import dev.vez.engine.cluster.peer.NodeState;
 import dev.vez.engine.delivery.QueueGroup;
 import dev.vez.ports.consensus.ChangeResult;
 import dev.vez.ports.consensus.ConsensusGroup;
 import dev.vez.ports.consensus.GroupView;
+import dev.vez.ports.consensus.MembershipChange;
 import dev.vez.ports.result.Done;
 import dev.vez.ports.result.Rejection;
 import dev.vez.ports.result.Result;
@@ -20,13 +20,15 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -68,6 +70,7 @@ public final class GroupReconciler {
   private final QueueGroup group;
   private final ConsensusGroupClient control;
   private final DivergenceDetector divergence = new DivergenceDetector();
+  private final StallDetector stall = new StallDetector();
   private final Streak lagging;
   private final Streak preferredInSync;
 
@@ -119,9 +122,12 @@ public final class GroupReconciler {
       return;
     }
     busyTerm = view.term();
+    Set<Long> nodes = new TreeSet<>(view.nodes());
+    Optional.ofNullable(group.catalogue().directory().find(group.id().number()))
+        .ifPresent(listed -> nodes.addAll(listed.placement().wantedNodes()));
     var _ =
         control
-            .states(view.nodes())
+            .states(nodes)
             .thenComposeAsync(states -> step(view.term(), states), context.executor())
             .exceptionally(
                 failure -> {
@@ -181,12 +187,18 @@ public final class GroupReconciler {
     boolean isLeading = control.isLeading();
     GroupView view = control.viewHere();
     NamedGroup listed = group.catalogue().directory().find(group.id().number());
-    // Once the fence includes a placement, no later leader can act on an older one.
     if (!isLeading
         || view.term() != term
         || view.leaderNodeId() != context.nodeId()
-        || listed == null
-        || group.catalogue().fence().index() < listed.placement().changedIndex()) {
+        || listed == null) {
+      return CompletableFuture.completedFuture(false);
+    }
+    Optional<Step> handover = stall.check(group.id(), view, states);
+    if (handover.isPresent()) {
+      return take(handover.get());
+    }
+    // Once the fence includes a placement, no later leader can act on an older one.
+    if (group.catalogue().fence().index() < listed.placement().changedIndex()) {
       return CompletableFuture.completedFuture(false);
     }
     divergence.check(group.id(), states);
@@ -194,16 +206,11 @@ public final class GroupReconciler {
     List<Supplier<CompletionStage<Boolean>>> steps = new ArrayList<>();
     placement.leaving().stream()
         .filter(each -> !view.nodes().contains(each.nodeId()))
-        .forEach(each -> steps.add(() -> release(each, term)));
-    new GroupMoves(
-            placement,
-            view,
-            node -> context.members().find(node) != null,
-            node -> isRunning(placement.on(node)))
-        .steps().stream()
-            // A node behind the fence could not serve, and would only hand the leadership back.
-            .filter(each -> !(each instanceof Step.Transfer(var node)) || hasReachedFence(node))
-            .forEach(each -> steps.add(() -> take(each)));
+        .forEach(each -> steps.add(() -> release(each.nodeId(), placement, term)));
+    MembershipPlanner.ofNamed(context.members().all(), placement, view, states).steps().stream()
+        // A node behind the fence could not serve, and would only hand the leadership back.
+        .filter(each -> !(each instanceof Step.Transfer(var node)) || hasReachedFence(node))
+        .forEach(each -> steps.add(() -> take(each)));
     if (isPreferredReady(placement.preferredLeader(), view, states) && steps.isEmpty()) {
       steps.add(() -> take(new Step.Transfer(placement.preferredLeader())));
     }
@@ -213,12 +220,6 @@ public final class GroupReconciler {
     }
     // After a failure, another step is tried, so that one node does not block the others.
     return steps.get(Math.floorMod(attempts++, steps.size())).get();
-  }
-
-  private boolean isRunning(Placement.@Nullable Replica replica) {
-    return replica != null
-        && context.reports().of(replica.nodeId(), group.id().number()).getSince()
-            == replica.since();
   }
 
   private boolean isPreferredReady(long preferred, GroupView view, Map<Long, NodeState> states) {
@@ -234,37 +235,39 @@ public final class GroupReconciler {
   }
 
   /**
-   * The view shows the latest members, committed or not. A later entry of the same term proves that
-   * they are committed.
+   * The node must never become a member again. Its removal succeeds only if no other change is
+   * pending, not even one that has timed out. A later entry then keeps it from winning an election.
    */
-  private CompletionStage<Boolean> release(Placement.Replica replica, long term) {
+  private CompletionStage<Boolean> release(long node, Placement placement, long term) {
     return Result.then(
-            group.catalogueIndex(),
+            control
+                .change(new MembershipChange.Remove(node))
+                .thenCompose(
+                    removal ->
+                        removal instanceof ChangeResult.Done
+                            ? group.catalogueIndex()
+                            : Result.completed(new Rejection.LeaderUnknown())),
             _ ->
-                control.viewHere().term() == term
+                control.viewHere().term() == term && !control.viewHere().nodes().contains(node)
                     ? context
                         .directory()
                         .apply(
                             new GroupCommand.ReleaseReplica(
-                                group.id().number(), replica.nodeId(), replica.since()))
+                                group.id().number(), node, placement.changedIndex()))
                     : Result.<Done>completed(new Rejection.LeaderUnknown()))
         .thenApply(result -> result instanceof Result.Accepted<Done>);
   }
 
   private CompletionStage<Boolean> take(Step step) {
-    CompletionStage<ChangeResult> taken =
-        switch (step) {
-          case Step.Change(var change) -> control.change(change);
-          case Step.Transfer(var node) -> control.transfer(node);
-        };
-    return taken.thenApply(
-        result -> {
-          if (result instanceof ChangeResult.Done) {
-            LOG.info("{}Completed: {}", group.id().logPrefix(), step);
-          } else if (result instanceof ChangeResult.Failed(var why)) {
-            LOG.warn("{}Failed, will retry: {}: {}", group.id().logPrefix(), step, why);
-          }
-          return result instanceof ChangeResult.Done;
-        });
+    return step.take(control)
+        .thenApply(
+            result -> {
+              if (result instanceof ChangeResult.Done) {
+                LOG.info("{}Completed: {}", group.id().logPrefix(), step);
+              } else if (result instanceof ChangeResult.Failed(var why)) {
+                LOG.warn("{}Failed, will retry: {}: {}", group.id().logPrefix(), step, why);
+              }
+              return result instanceof ChangeResult.Done;
+            });
   }
 }

@@ -102,8 +102,7 @@ public final class JoinClient {
         PeerRequest.newBuilder()
             .setClusterId(clusterId)
             .setFromNodeId(nodeId)
-            .setRemoveNode(
-                RemoveNodeRequest.newBuilder().setNodeId(nodeId).setOnlyIfDispensable(true))
+            .setRemoveNode(RemoveNodeRequest.newBuilder().setNodeId(nodeId))
             .build();
     return peers
         .ask(address, Lane.ENGINE, PeerCodec.encode(question), TIMEOUT_MILLIS)

@@ -9,9 +9,7 @@ import dev.vez.engine.cluster.peer.ClusterSetup;
 import dev.vez.engine.cluster.peer.NodeState;
 import dev.vez.engine.delivery.QueueGroup;
 import dev.vez.ports.consensus.ChangeResult;
-import dev.vez.ports.consensus.GroupMember;
 import dev.vez.ports.consensus.GroupView;
-import dev.vez.ports.consensus.MembershipChange;
 import dev.vez.ports.consensus.SnapshotCopy;
 import dev.vez.ports.runtime.Timers;
 import java.util.List;
@@ -64,6 +62,7 @@ public final class MembershipReconciler {
   private final Timers timers;
   private final DivergenceDetector divergence = new DivergenceDetector();
 
+  private final StallDetector stall = new StallDetector();
   private volatile boolean stopped;
 
   /** Number of steps that have failed. */
@@ -266,57 +265,31 @@ public final class MembershipReconciler {
    * @return whether the next check should follow soon
    */
   private CompletionStage<Boolean> takeStep(Map<Long, NodeState> states) {
-    Set<Long> reachable = new TreeSet<>();
-    states.forEach(
-        (node, state) -> {
-          if (state.hasLog()) {
-            reachable.add(node);
-          }
-        });
     GroupView view = control.viewHere();
     // The node may have lost leadership since the view was taken, or before. The steps are only
     // valid for the leader: another node would remove itself.
     if (view.leaderNodeId() != setup.nodeId() || !isLeading.getAsBoolean()) {
       return CompletableFuture.completedFuture(false);
     }
-    List<ReplicaPlacement.Step> steps =
-        Stream.concat(
-                readmissions(view, reachable),
-                new ReplicaPlacement(queueGroup.catalogue().members().all(), view, reachable)
-                    .steps().stream())
-            .toList();
-    if (steps.isEmpty() || mustStay(steps.getFirst(), reachable)) {
+    List<Step> steps =
+        stall
+            .check(GroupId.DEFAULT, view, states)
+            .map(List::of)
+            .orElseGet(
+                MembershipPlanner.ofDefault(
+                        queueGroup.catalogue().members().all(),
+                        queueGroup.catalogue().directory(),
+                        view,
+                        states)
+                    ::steps);
+    if (steps.isEmpty()) {
       return CompletableFuture.completedFuture(false);
     }
-    ReplicaPlacement.Step step = steps.get(failures.get() % steps.size());
-    CompletionStage<ChangeResult> result =
-        switch (step) {
-          case ReplicaPlacement.Step.Change(var change) -> control.change(change);
-          case ReplicaPlacement.Step.Transfer(var node) -> control.transfer(node);
-        };
+    Step step = steps.get(failures.get() % steps.size());
+    CompletionStage<ChangeResult> result = step.take(control);
     return timers
         .within(STEP_MILLIS, result, NO_RESULT)
         .thenApply(outcome -> report(step, outcome, result, states));
-  }
-
-  /**
-   * A removed node that is the only voter of a named group needs the directory to hand that group
-   * over.
-   */
-  private boolean mustStay(ReplicaPlacement.Step step, Set<Long> reachable) {
-    return step instanceof ReplicaPlacement.Step.Change(MembershipChange.Remove(var node))
-        && reachable.contains(node)
-        && !queueGroup.catalogue().directory().groupsOn(node).isEmpty();
-  }
-
-  /**
-   * If such a node was down during its removal, it gets the directory as a learner when it returns.
-   */
-  private Stream<ReplicaPlacement.Step> readmissions(GroupView view, Set<Long> reachable) {
-    return removedReplicas()
-        .filter(each -> reachable.contains(each.nodeId()) && !view.nodes().contains(each.nodeId()))
-        .map(each -> new GroupMember(each.nodeId(), each.address(), GroupMember.Role.LEARNER))
-        .map(learner -> new ReplicaPlacement.Step.Change(new MembershipChange.AddLearner(learner)));
   }
 
   /** The replicas of named groups on nodes that are no longer members of the cluster. */
@@ -327,7 +300,7 @@ public final class MembershipReconciler {
   }
 
   private boolean report(
-      ReplicaPlacement.Step step,
+      Step step,
       ChangeResult result,
       CompletionStage<ChangeResult> finalResult,
       Map<Long, NodeState> states) {
@@ -354,7 +327,7 @@ public final class MembershipReconciler {
     return result instanceof ChangeResult.Done;
   }
 
-  private static void reportLate(ReplicaPlacement.Step step, ChangeResult result) {
+  private static void reportLate(Step step, ChangeResult result) {
     if (result instanceof ChangeResult.Failed(var why)) {
       LOG.warn("Failed, will retry: {}: {}; see vez cluster status", step, why);
     } else if (result instanceof ChangeResult.Done) {

@@ -2,6 +2,7 @@ package dev.vez.engine.cluster.peer;
 
 import dev.vez.domain.record.MemberRecord;
 import dev.vez.ports.consensus.GroupMember;
+import dev.vez.ports.consensus.Incarnation;
 import java.util.List;
 
 /**
@@ -25,10 +26,10 @@ public record ClusterSetup(String clusterId, MemberRecord self, boolean founder,
     return self.nodeId();
   }
 
-  /** Initial members of the group, if this node has no log yet. */
-  public List<GroupMember> initialMembers() {
-    return founder
-        ? List.of(new GroupMember(self.nodeId(), self.address(), GroupMember.Role.VOTER))
-        : List.of();
+  /** This node's replica of {@code default}. */
+  public Incarnation incarnation() {
+    GroupMember voter =
+        new GroupMember(self.nodeId(), self.incarnation(), self.address(), GroupMember.Role.VOTER);
+    return new Incarnation(self.incarnation(), founder ? List.of(voter) : List.of());
   }
 }

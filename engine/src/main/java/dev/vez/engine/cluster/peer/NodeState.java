@@ -9,6 +9,7 @@ import java.util.Optional;
  * What a node reports about itself, and about its replica of one group.
  *
  * @param view the group as it sees it
+ * @param incarnation of its replica; 0 if it has none that is running
  * @param groupsMax number of named groups for which it has memory
  * @param newestMachineVersion the newest machine version that it supports
  * @param isDiskNearlyFull whether less than twice its disk reserve is free
@@ -18,6 +19,7 @@ import java.util.Optional;
  */
 public record NodeState(
     GroupView view,
+    long incarnation,
     int groupsMax,
     int newestMachineVersion,
     boolean isDiskNearlyFull,

@@ -81,6 +81,7 @@ public final class PeerCodec {
   private static Member groupMember(GroupMember member) {
     return Member.newBuilder()
         .setNodeId(member.nodeId())
+        .setIncarnation(member.incarnation())
         .setAddress(member.address())
         .setLearner(member.role() == GroupMember.Role.LEARNER)
         .build();
@@ -89,6 +90,7 @@ public final class PeerCodec {
   private static GroupMember groupMember(Member member) {
     return new GroupMember(
         member.getNodeId(),
+        member.getIncarnation(),
         member.getAddress(),
         member.getLearner() ? GroupMember.Role.LEARNER : GroupMember.Role.VOTER);
   }
@@ -96,6 +98,7 @@ public final class PeerCodec {
   public static NodeStateResponse nodeState(NodeState state) {
     NodeStateResponse.Builder encoded =
         NodeStateResponse.newBuilder()
+            .setIncarnation(state.incarnation())
             .setTerm(state.term())
             .setLastIndex(state.lastIndex())
             .setGroupsMax(state.groupsMax())
@@ -138,6 +141,7 @@ public final class PeerCodec {
             state.getLastIndex(),
             state.getCommittedIndex(),
             /* snapshotIndex= */ 0),
+        state.getIncarnation(),
         state.getGroupsMax(),
         state.getNewestMachineVersion(),
         state.getDiskNearlyFull(),

@@ -1,12 +1,13 @@
 package dev.vez.engine.cluster.routing;
 
 import dev.vez.domain.id.GroupId;
+import dev.vez.domain.record.DirectoryRecord;
 import dev.vez.domain.record.MemberRecord;
 import dev.vez.engine.catalogue.MemberView;
 import dev.vez.engine.cluster.leadership.ConsensusGroupClient;
 import dev.vez.engine.cluster.membership.DivergenceDetector;
+import dev.vez.engine.cluster.membership.MembershipPlanner;
 import dev.vez.engine.cluster.membership.MembershipService;
-import dev.vez.engine.cluster.membership.ReplicaPlacement;
 import dev.vez.engine.cluster.peer.ClusterSetup;
 import dev.vez.engine.cluster.peer.NodeState;
 import dev.vez.engine.group.ReplicaState;
@@ -66,7 +67,7 @@ public final class ClusterAdminService implements ClusterAdmin {
                         members.withAway().stream()
                             .map(member -> node(member, states.get(member.nodeId())))
                             .toList(),
-                        group(view, states, ReplicaPlacement.votersOf(members.all())))));
+                        group(view, states, MembershipPlanner.sizeOfDefault(members.all())))));
   }
 
   /** Asks all nodes, and returns their problems. */
@@ -117,10 +118,22 @@ public final class ClusterAdminService implements ClusterAdmin {
 
   @Override
   public CompletionStage<Result<Done>> removeNode(long nodeId) {
-    return namedGroups.removeChecked(
+    return membership.remove(
         nodeId,
-        () -> namedGroups.requireRemovable(nodeId),
-        () -> membership.remove(nodeId, /* returns= */ false));
+        /* returns= */ false,
+        () -> Result.then(requireRemovable(nodeId), _ -> namedGroups.requireRemovable(nodeId)));
+  }
+
+  private CompletionStage<Result<Done>> requireRemovable(long nodeId) {
+    GroupView view = control.viewHere();
+    return control
+        .states(view.voters())
+        .thenApply(
+            states ->
+                MembershipPlanner.ofDefault(members.all(), DirectoryRecord.NONE, view, states)
+                        .needs(nodeId)
+                    ? Result.rejected(MembershipService.needed(GroupId.DEFAULT))
+                    : Result.accepted(Done.INSTANCE));
   }
 
   @Override

@@ -49,22 +49,15 @@ final class MembershipRequestHandler {
   }
 
   CompletionStage<PeerReply> removeNode(RemoveNodeRequest request) {
-    return leaders.isHere() ? done(remove(request)) : notLeader();
-  }
-
-  private CompletionStage<Result<Done>> remove(RemoveNodeRequest request) {
     long node = request.getNodeId();
-    return request.getOnlyIfDispensable()
-        ? namedGroups.removeChecked(
-            node,
-            () -> requireDispensable(node),
-            () -> membership.remove(node, /* returns= */ true))
-        : membership.remove(node, /* returns= */ false);
+    return leaders.isHere()
+        ? done(membership.remove(node, /* returns= */ true, () -> requireDispensable(node)))
+        : notLeader();
   }
 
   private CompletionStage<Result<Done>> requireDispensable(long node) {
     return control
-        .needs(node)
+        .needsDataOf(node)
         .thenCombine(namedGroups.need(node), Boolean::logicalOr)
         .thenCompose(
             isNeeded ->

@@ -9,7 +9,6 @@ import dev.vez.ports.result.Result;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
-import java.util.function.Supplier;
 
 /** The named groups, as the membership of the cluster and the requests of other nodes see them. */
 public interface NamedGroupPeers {
@@ -17,7 +16,7 @@ public interface NamedGroupPeers {
   /** Handles a checked request that concerns named groups. */
   CompletionStage<PeerReply> handle(PeerRequest request);
 
-  /** Whether any named group {@linkplain ConsensusGroupClient#needs needs} a node. */
+  /** Whether any named group {@linkplain ConsensusGroupClient#needsDataOf needs} a node. */
   CompletionStage<Boolean> need(long nodeId);
 
   /**
@@ -25,15 +24,6 @@ public interface NamedGroupPeers {
    * stop.
    */
   CompletionStage<Result<Done>> requireRemovable(long nodeId);
-
-  /**
-   * Removes a node if a check passes. Repeats the check if the node's groups or the cluster's
-   * members change before the removal.
-   */
-  CompletionStage<Result<Done>> removeChecked(
-      long nodeId,
-      Supplier<CompletionStage<Result<Done>>> check,
-      Supplier<CompletionStage<Result<Done>>> removal);
 
   /** Returns the named groups with a replica on this node. */
   List<ConsensusGroupClient> hosted();
