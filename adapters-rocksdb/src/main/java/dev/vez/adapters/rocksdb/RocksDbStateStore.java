@@ -320,6 +320,13 @@ final class RocksDbStateStore implements StateStore {
       createCheckpoint(folder.toAbsolutePath());
       var position = inspector.position(folder, group);
       if (!position.equals(applied)) {
+        // On rare occasions, a checkpoint of RocksDB lacks the latest writes.
+        LOG.warn("{}: a checkpoint ends at {} instead of {}; retrying", name, position, applied);
+        deleteCheckpoint(folder);
+        createCheckpoint(folder.toAbsolutePath());
+        position = inspector.position(folder, group);
+      }
+      if (!position.equals(applied)) {
         throw new StoreException(
             "The checkpoint in " + folder + " has position " + position + ", expected " + applied);
       }
@@ -469,6 +476,14 @@ final class RocksDbStateStore implements StateStore {
       }
     } catch (RocksDBException e) {
       throw failStop.fail("could not read the size of the memtables", e);
+    }
+  }
+
+  private void deleteCheckpoint(Path folder) {
+    try {
+      StoreFolders.deleteAll(folder);
+    } catch (IOException e) {
+      throw new StoreException(name + ": could not delete the checkpoint in " + folder, e);
     }
   }
 
