@@ -175,8 +175,7 @@ final class MembershipChanges {
       return RaftNode.ask(done -> node.removePeer(voter, done))
           .thenApply(MembershipChanges::result);
     }
-    // For a node that is no member, this changes nothing, but fails while another change is
-    // pending.
+    // A no-op if the node is not a member, but it still fails while another change is pending.
     List<PeerId> learners = List.of(learner == null ? node.getServerId() : learner);
     return RaftNode.ask(done -> node.removeLearners(learners, done))
         .thenApply(MembershipChanges::result);

@@ -76,7 +76,10 @@ final class BrokerCheckpoints {
     return true;
   }
 
-  /** Creates the missing checkpoints. That of {@code default} must know all groups and patterns. */
+  /**
+   * Creates the missing checkpoints. Recreates the checkpoint of {@code default} if groups or
+   * patterns have been added since it was taken.
+   */
   private void complete() {
     for (int attempt = 0; attempt < ATTEMPTS_MAX; attempt++) {
       List<GroupInfo> groups = groups();

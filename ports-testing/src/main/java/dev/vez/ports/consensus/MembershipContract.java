@@ -63,7 +63,10 @@ public abstract class MembershipContract {
   /** Creates a cluster whose files are in a new directory. */
   protected abstract Nodes nodes(Path directory);
 
-  /** The log of the returning replica ends where it and the stale member are a majority. */
+  /**
+   * The returning replica crashes while its partial log still has the old configuration, in which
+   * it would form a majority with the stale member.
+   */
   @Test
   @Tag("ci")
   void shouldNotLetAReturningReplicaVoteForAStaleMember() {

@@ -7,8 +7,8 @@ import java.util.List;
  *
  * @param term current term, 0 if unknown
  * @param leaderNodeId leader in this term, 0 if unknown
- * @param members ordered by node ID, from the latest configuration in this node's log. During a
- *     joint consensus, those of both configurations
+ * @param members ordered by node ID, from the latest configuration in this node's log. During joint
+ *     consensus, the union of the old and the new configuration
  * @param lastIndex log index of the last entry on this node, committed or not
  * @param committedIndex log index of the last committed entry, as far as this node knows
  * @param snapshotIndex log index of the newest snapshot, 0 if there is none

@@ -36,8 +36,9 @@ public final class Followers {
    * <p>Stops replicating to former members. A leader that was elected during their removal keeps
    * doing so, and fails for good when it adds one of them again.
    *
-   * <p>Ratis adds a node that lacks a fixed number of entries, however large they are, but only if
-   * it has the latest configuration. So that configuration is restated at the commit index.
+   * <p>Ratis lets a new member lag by a fixed number of entries, however large they are, but it
+   * must have the latest configuration. Moving that configuration to the commit index closes the
+   * gap.
    */
   public static void prepareChange(RaftServer.Division division) {
     RaftServerImpl member = (RaftServerImpl) division;

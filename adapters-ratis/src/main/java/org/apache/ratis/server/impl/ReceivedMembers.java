@@ -24,8 +24,8 @@ public final class ReceivedMembers {
   private ReceivedMembers() {}
 
   /**
-   * Passes entries to Ratis, and returns the reply. Ratis 3.3.0 forgets the configurations among
-   * them if they replace conflicting entries, and the later ones if they are a duplicate.
+   * Passes entries to Ratis, and returns the reply. Ratis 3.3.0 drops the request's configuration
+   * entries when it truncates a conflicting log, and drops later ones after a duplicate request.
    */
   public static AppendEntriesReplyProto append(
       RaftServer.Division division, AppendEntriesRequestProto request) throws IOException {
@@ -64,8 +64,8 @@ public final class ReceivedMembers {
           && (part.getRequestIndex() == 0 || part.getDone())
           && state.getCurrentTerm() == request.getLeaderTerm()
           && state.getLog().getLastCommittedIndex() <= lastIndex) {
-        // These are the leader's latest members. If they had a higher index than the snapshot, the
-        // follower would discard them with the next entries, and return to those of its old log.
+        // The leader sends its latest configuration, which may be newer than the snapshot. Cap its
+        // index, or the next append would truncate it and restore an outdated configuration.
         LogEntryProto sent = request.getLastRaftConfigurationLogEntryProto();
         LogEntryProto members =
             sent.toBuilder().setIndex(Math.min(sent.getIndex(), lastIndex)).build();
