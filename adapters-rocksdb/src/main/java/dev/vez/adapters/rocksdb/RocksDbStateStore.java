@@ -320,13 +320,6 @@ final class RocksDbStateStore implements StateStore {
       createCheckpoint(folder.toAbsolutePath());
       var position = inspector.position(folder, group);
       if (!position.equals(applied)) {
-        // On rare occasions, a checkpoint of RocksDB lacks the latest writes.
-        LOG.warn("{}: a checkpoint ends at {} instead of {}; retrying", name, position, applied);
-        deleteCheckpoint(folder);
-        createCheckpoint(folder.toAbsolutePath());
-        position = inspector.position(folder, group);
-      }
-      if (!position.equals(applied)) {
         throw new StoreException(
             "The checkpoint in " + folder + " has position " + position + ", expected " + applied);
       }
@@ -479,17 +472,13 @@ final class RocksDbStateStore implements StateStore {
     }
   }
 
-  private void deleteCheckpoint(Path folder) {
-    try {
-      StoreFolders.deleteAll(folder);
-    } catch (IOException e) {
-      throw new StoreException(name + ": could not delete the checkpoint in " + folder, e);
-    }
-  }
-
   private void createCheckpoint(Path folder) {
     try (var checkpoint = Checkpoint.create(database.db())) {
       synchronized (scrubber.logFiles) {
+        if (reliesOnRaftLog) {
+          // Its own flush may return too early (see Database.flush), and there is no WAL to copy.
+          database.flush();
+        }
         checkpoint.createCheckpoint(folder.toString());
       }
       StoreFolders.syncParent(folder);

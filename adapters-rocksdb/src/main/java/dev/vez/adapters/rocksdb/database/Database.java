@@ -169,11 +169,35 @@ public final class Database implements AutoCloseable {
     return List.copyOf(families.values());
   }
 
-  /** Flushes all memtables to SST files. RocksDB's write-ahead log is then no longer needed. */
+  /**
+   * Blocks until all earlier writes are in SST files, so that they no longer need a log. Writes may
+   * continue meanwhile.
+   *
+   * <p>RocksDB's atomic flush alone does not guarantee this. {@code DBImpl::AtomicFlushMemTables}
+   * pairs a list of column families with memtable IDs from an unordered map, so it may wait for the
+   * wrong IDs. If an earlier flush is still running, it can then return as soon as that one ends.
+   * Each call waits for at least the oldest pending flush, so the loop does not spin.
+   */
   public void flush() throws RocksDBException {
+    long sequence = db.getLatestSequenceNumber();
     try (var options = new FlushOptions().setWaitForFlush(true)) {
-      db.flush(options, families());
+      do {
+        db.flush(options, families());
+      } while (isFlushPending() && !hasFileThatReaches(sequence));
     }
+  }
+
+  /** May always be true under load, because later writes start flushes too. */
+  private boolean isFlushPending() throws RocksDBException {
+    return db.getAggregatedLongProperty("rocksdb.num-immutable-mem-table") > 0;
+  }
+
+  /**
+   * If true, all writes up to this sequence number are in SST files, because flushes are atomic.
+   * False proves nothing, because compactions erase sequence numbers.
+   */
+  private boolean hasFileThatReaches(long sequence) {
+    return db.getLiveFilesMetaData().stream().anyMatch(file -> file.largestSeqno() >= sequence);
   }
 
   /**
