@@ -228,7 +228,7 @@ const COMMANDS = {
   cancel: async (command) => ({ cancelled: await client.cancel(...targetOf(command)) }),
   cancel_all: async ({ queue, tenant }) => ({ cancelled_all: await client.cancelAll(queue, tenant) }),
   stop_job: async ({ queue, id, drop }) => {
-    await client.admin.inCellOf(queue).stopJob({ queue, messageId: id, drop });
+    await client.admin.stopJob({ queue, messageId: id, drop });
     return { stopping: id };
   },
   declare_schedules: async ({ queue, members }) => {

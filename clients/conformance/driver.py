@@ -248,7 +248,7 @@ def execute(command):
         page = client.admin.peek_messages(queue=queue, tenant=command["tenant"], state="MESSAGE_STATE_RECURRING")
         say(schedules=[each.unique_key for each in page.messages])
     elif action == "stop_job":
-        client.admin.in_cell_of(queue).stop_job(queue=queue, message_id=command["id"], drop=command["drop"])
+        client.admin.stop_job(queue=queue, message_id=command["id"], drop=command["drop"])
         say(stopping=command["id"])
     else:
         results = publish(queue, command["how"], command["headers"], command["payloads"])

@@ -52,7 +52,7 @@ func (c *Client) Batch(ctx context.Context, followUp Message, fill func(batch *B
 	if published.Status == Duplicate { // The client's own retry.
 		published.Status = Created
 	}
-	open := &members{client: c, cell: c.cells.of(published.Queue, published.Tenant), followUp: published, backlogs: map[string]*backlog{}}
+	open := &members{client: c, followUp: published, backlogs: map[string]*backlog{}}
 	open.reference = &proto.BatchRef{Queue: published.Queue, UniqueKey: published.UniqueKey, MessageId: published.ID}
 	open.ctx, open.giveUp = context.WithCancel(ctx)
 	isComplete := false
@@ -76,7 +76,6 @@ type members struct {
 	ctx       context.Context
 	giveUp    context.CancelFunc // Stops sending members.
 	client    *Client
-	cell      *cell
 	followUp  Published
 	reference *proto.BatchRef
 
@@ -112,16 +111,13 @@ func (m *members) send(message Message) error {
 	if err == nil {
 		err = within(m.followUp.Tenant, encoded, m.reference)
 	}
-	if err == nil && m.followUp.Tenant == "" {
-		err = m.cell.checkStays(message)
-	}
 	if err != nil || m.followUp.Status == Skipped {
 		return err
 	}
 	if m.backlogs[message.queue] == nil {
 		m.backlogs[message.queue] = &backlog{}
 	}
-	result, err := m.cell.publisher.send(m.ctx, message.queue, encoded, true, m.backlogs[message.queue])
+	result, err := m.client.publisher.send(m.ctx, message.queue, encoded, true, m.backlogs[message.queue])
 	if err == nil {
 		m.unanswered, m.bytes = append(m.unanswered, result), m.bytes+result.size+messageBytes
 	}
@@ -134,7 +130,7 @@ func (m *members) awaitFirst() {
 	}
 	oldest := m.unanswered[0]
 	m.unanswered, m.bytes = m.unanswered[1:], m.bytes-oldest.size-messageBytes
-	_, err := m.cell.publisher.await(m.ctx, oldest)
+	_, err := m.client.publisher.await(m.ctx, oldest)
 	m.err = firstError(m.err, err)
 }
 
@@ -154,12 +150,12 @@ func (m *members) close(cancel bool) error {
 		return nil
 	}
 	request := &proto.CloseBatchRequest{Batch: m.reference, Tenant: m.followUp.Tenant, Cancel: cancel}
-	return m.client.call(context.Background(), m.cell, "VezService/CloseBatch", request, &proto.CloseBatchResponse{}, isHarmless)
+	return m.client.call(context.Background(), "VezService/CloseBatch", request, &proto.CloseBatchResponse{}, isHarmless)
 }
 
 func (m *members) cancel() {
 	m.finish()
 	if err := m.close(true); err != nil {
-		m.cell.warn("Queue %s: cannot cancel batch %s, so it will time out: %v", m.followUp.Queue, m.followUp.ID, err)
+		m.client.warn("Queue %s: cannot cancel batch %s, so it will time out: %v", m.followUp.Queue, m.followUp.ID, err)
 	}
 }

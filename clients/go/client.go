@@ -8,7 +8,6 @@ import (
 	"os"
 	"slices"
 	"strings"
-	"sync/atomic"
 	"time"
 	"unicode/utf8"
 
@@ -21,11 +20,10 @@ import (
 // VEZ_TLS_CA_CERT.
 type Options struct {
 	// Address is a URL such as http://localhost:5555, or https://node1:5555,node2:5555 for some or all nodes of a cluster.
-	// It defaults to VEZ_ADDR. For several cells, name them: a=https://a1,a2;b=https://b1, optionally with entries such
-	// as pin:acme=b and consume:a. See docs/operations/cells.md.
+	// It defaults to VEZ_ADDR.
 	Address string
 
-	// APIKey defaults to VEZ_API_KEY. If cells have different keys, pass a list: a=KEY;b=KEY.
+	// APIKey defaults to VEZ_API_KEY.
 	APIKey string
 
 	// TLS configures TLS, such as a client certificate. Without RootCAs, the client trusts the CA certificates in the file
@@ -64,8 +62,9 @@ type Options struct {
 // Client is a client of a broker or cluster. Create one and share it. It connects lazily to one of the
 // nodes, and fails over to another if that node goes down.
 type Client struct {
-	options Options
-	cells   *cells
+	options   Options
+	nodes     *nodes
+	publisher *publisher
 }
 
 // NewClient creates a client. It returns an error if an option is invalid.
@@ -96,19 +95,24 @@ func NewClient(options Options) (*Client, error) {
 	if options.Logger == nil {
 		options.Logger = standardLogger{}
 	}
-	cells, err := newCells(options)
+	if strings.IndexFunc(options.APIKey, func(c rune) bool { return c <= ' ' || c > '~' }) >= 0 {
+		return nil, invalid("APIKey must contain only printable ASCII characters, without line breaks")
+	}
+	nodes, err := newNodes(options.Address, options.APIKey, options.TLS, options.Logger)
 	if err != nil {
 		return nil, err
 	}
-	return &Client{options: options, cells: cells}, nil
+	return &Client{options: options, nodes: nodes, publisher: newPublisher(nodes, options)}, nil
 }
 
-func (c *Client) call(
-	ctx context.Context, cell *cell, method string, request, response protobuf.Message, shouldRepeat func(*Error) bool,
-) error {
+func (c *Client) call(ctx context.Context, method string, request, response protobuf.Message, shouldRepeat func(*Error) bool) error {
 	ctx, cancel := context.WithTimeout(ctx, c.options.Timeout)
 	defer cancel()
-	return cell.publisher.inCell(cell.nodes.call(ctx, method, request, response, shouldRepeat))
+	return c.nodes.call(ctx, method, request, response, shouldRepeat)
+}
+
+func (c *Client) warn(format string, values ...any) {
+	c.options.Logger.Warn(fmt.Sprintf(format, values...))
 }
 
 func first(values ...string) string {
@@ -157,11 +161,11 @@ func (c *Client) Publish(ctx context.Context, message Message) (published Publis
 }
 
 func (c *Client) publish(ctx context.Context, queue string, message *proto.NewMessage) (Published, error) {
-	result, err := c.cells.of(queue, message.Tenant).publisher.send(ctx, queue, message, true, nil)
+	result, err := c.publisher.send(ctx, queue, message, true, nil)
 	if err != nil {
 		return Published{}, err
 	}
-	return result.publisher.await(ctx, result)
+	return c.publisher.await(ctx, result)
 }
 
 // PublishAll publishes messages in batches, and waits until all have succeeded or failed. The options apply to each message,
@@ -190,14 +194,13 @@ func (c *Client) PublishAll(ctx context.Context, messages []Message, options ...
 	}
 	results := make([]*Result, len(messages))
 	for i, message := range encoded {
-		queue := messages[i].queue
-		results[i], errs[i] = c.cells.of(queue, message.Tenant).publisher.send(ctx, queue, message, true, nil)
+		results[i], errs[i] = c.publisher.send(ctx, messages[i].queue, message, true, nil)
 	}
 	published := make([]Published, len(messages))
 	var failure error
 	for i, result := range results {
 		if result != nil {
-			published[i], errs[i] = result.publisher.await(ctx, result)
+			published[i], errs[i] = c.publisher.await(ctx, result)
 		}
 		if failure == nil {
 			failure = errs[i]
@@ -235,7 +238,7 @@ func (c *Client) send(ctx context.Context, message Message) (*Result, error) {
 	if err != nil {
 		return nil, err
 	}
-	return c.cells.of(message.queue, encoded.Tenant).publisher.send(ctx, message.queue, encoded, false, nil)
+	return c.publisher.send(ctx, message.queue, encoded, false, nil)
 }
 
 // checkShared rejects options that would give two messages of a queue and tenant the same unique key or idempotency key.
@@ -285,7 +288,7 @@ func (c *Client) Cancel(ctx context.Context, handle Handle) (CancelResult, error
 	}
 	request := &proto.CancelRequest{Queue: key.Queue, Tenant: key.Tenant, UniqueKeys: []string{key.UniqueKey}}
 	response := &proto.CancelResponse{}
-	if err := c.call(ctx, c.cells.of(key.Queue, key.Tenant), "VezService/Cancel", request, response, isHarmless); err != nil {
+	if err := c.call(ctx, "VezService/Cancel", request, response, isHarmless); err != nil {
 		return "", err
 	}
 	if len(response.Results) == 0 || !isKnown(response.Results[0]) {
@@ -301,27 +304,15 @@ func (c *Client) Cancel(ctx context.Context, handle Handle) (CancelResult, error
 // If an answer is lost, the client repeats the call. The number is then too low, and messages that were published meanwhile
 // are cancelled too. If Options.Timeout expires, a cancellation that has begun continues.
 func (c *Client) CancelAll(ctx context.Context, queue, tenant string) (int, error) {
-	cells := []*cell{c.cells.of(queue, tenant)}
-	if tenant == "" || tenant == "default" { // Messages without a tenant are in the cell of their queue, job or batch.
-		cells = c.cells.all
-	}
-	var cancelled atomic.Int64
-	errs := inParallel(cells, func(_ int, cell *cell) error {
-		response := &proto.CancelAllResponse{}
-		err := c.call(ctx, cell, "VezService/CancelAll", &proto.CancelAllRequest{Queue: queue, Tenant: tenant}, response,
-			func(e *Error) bool { return isHarmless(e) || e.Reason == "ALREADY_RUNNING" })
-		cancelled.Add(int64(response.Cancelled))
-		return err
-	})
-	return int(cancelled.Load()), firstError(errs...)
+	response := &proto.CancelAllResponse{}
+	err := c.call(ctx, "VezService/CancelAll", &proto.CancelAllRequest{Queue: queue, Tenant: tenant}, response,
+		func(e *Error) bool { return isHarmless(e) || e.Reason == "ALREADY_RUNNING" })
+	return int(response.Cancelled), err
 }
 
 // Close waits until every message that was sent has succeeded or failed, and closes the connections. Calls of [Client.Consume]
 // that are still running abandon their jobs and return [ErrClosed], so let them return first. Close may be called again.
 func (c *Client) Close() {
-	inParallel(c.cells.all, func(_ int, cell *cell) error {
-		cell.publisher.close()
-		cell.nodes.close()
-		return nil
-	})
+	c.publisher.close()
+	c.nodes.close()
 }

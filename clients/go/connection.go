@@ -308,6 +308,10 @@ func isClosed(channel <-chan struct{}) bool {
 
 // parse returns HOST:PORT of each node, and whether they use TLS.
 func parse(addresses string) (targets []string, isSecure bool, err error) {
+	if strings.ContainsAny(addresses, "=;") {
+		return nil, false, fmt.Errorf("invalid address %q; cells are no longer supported: list the nodes of one cluster, "+
+			"separated by commas, and scale out with Raft groups", addresses)
+	}
 	scheme := "http"
 	for i, part := range strings.Split(addresses, ",") {
 		text := strings.TrimSpace(part)

@@ -51,8 +51,7 @@ const (
 // QUEUE.dlq. A [Verdict] changes this. A message stays leased as long as its handler runs.
 //
 // The concurrency is the number of handlers that run in parallel, 1 to 100,000. While jobs are short, the consumer also
-// prefetches about 10 ms of work. With several cells, the concurrency is divided among them, and must be at least their
-// number.
+// prefetches about 10 ms of work.
 //
 // The context of a handler does not end with ctx, so that the handler can finish. It ends for the reasons that [StopReason]
 // lists, one of which is Options.ShutdownTimeout.
@@ -64,10 +63,6 @@ func (c *Client) Consume(ctx context.Context, queue string, concurrency int, han
 	if err := firstError(err, checkText("queue", queue)); err != nil {
 		return err
 	}
-	parts, err := c.cells.divide(concurrency)
-	if err != nil {
-		return err
-	}
 	routing := &routing{firstSeen: map[string]time.Time{}}
 	routing.warn = func(text string) { c.options.Logger.Warn("Queue " + queue + ": " + text) }
 	for name, home := range queues {
@@ -75,31 +70,25 @@ func (c *Client) Consume(ctx context.Context, queue string, concurrency int, han
 			routing.warnOnce("job type %s belongs to queue %s, so its jobs arrive here only as dead letters. Check the queue's name", name, home)
 		}
 	}
-	ctx, stop := context.WithCancel(ctx)
-	defer stop()
-	return firstError(inParallel(c.cells.consumed, func(index int, cell *cell) error {
-		defer stop() // If one cell rejects the worker, the jobs from the other cells finish.
-		consumer := &consumer{
-			client:      c,
-			cell:        cell,
-			queue:       queue,
-			concurrency: parts[index],
-			handler:     handler,
-			routing:     routing,
-			stop:        ctx.Done(),
-			prefetches:  ctx.Value(drain.Key{}) == nil,
-			running:     map[string]*task{},
-			acked:       map[string]*proto.Done{},
-			bytesMax:    firstBatchBytes,
-		}
-		consumer.news = sync.NewCond(&consumer.mutex)
-		ended := make(chan struct{})
-		defer close(ended)
-		go consumer.look(ended)
-		err := consumer.consume()
-		consumer.end(err)
-		return err
-	})...)
+	consumer := &consumer{
+		client:      c,
+		queue:       queue,
+		concurrency: concurrency,
+		handler:     handler,
+		routing:     routing,
+		stop:        ctx.Done(),
+		prefetches:  ctx.Value(drain.Key{}) == nil,
+		running:     map[string]*task{},
+		acked:       map[string]*proto.Done{},
+		bytesMax:    firstBatchBytes,
+	}
+	consumer.news = sync.NewCond(&consumer.mutex)
+	ended := make(chan struct{})
+	defer close(ended)
+	go consumer.look(ended)
+	err = consumer.consume()
+	consumer.end(err)
+	return err
 }
 
 // settlement is an ack, nack, release or extension that the broker has not answered.
@@ -114,7 +103,6 @@ type settlement struct {
 // These become jobs only with a request, which reports their start and settles the jobs before them.
 type consumer struct {
 	client      *Client
-	cell        *cell
 	queue       string
 	concurrency int
 	handler     Handler
@@ -142,7 +130,7 @@ type consumer struct {
 }
 
 func (c *consumer) warn(format string, values ...interface{}) {
-	c.cell.warn("Queue %s: %s", c.queue, fmt.Sprintf(format, values...))
+	c.client.warn("Queue %s: %s", c.queue, fmt.Sprintf(format, values...))
 }
 
 // start runs the handler if the lease is known to be valid. Otherwise, the job waits for an extension.
@@ -538,9 +526,6 @@ func (c *consumer) deliver(delivery *proto.Delivery) {
 		}
 	} else {
 		task := newTask(delivery)
-		if delivery.Message.Tenant == "" {
-			task.effects.cell = c.cell
-		}
 		c.running[id] = task
 		c.started = task
 		c.start(task)
@@ -688,7 +673,7 @@ func (c *consumer) consume() error {
 	var delays delays
 	isQueueMissing := false
 	for {
-		stream := c.cell.nodes.open("Subscribe")
+		stream := c.client.nodes.open("Subscribe")
 		c.mutex.Lock()
 		c.stream = stream
 		c.mutex.Unlock()
@@ -711,14 +696,14 @@ func (c *consumer) consume() error {
 		switch {
 		case c.leaveStream():
 			return nil
-		case isClosed(c.cell.nodes.closed):
+		case isClosed(c.client.nodes.closed):
 			return ErrClosed
 		case err.isRejected() || err.Code == codes.InvalidArgument || err.Code == codes.FailedPrecondition:
 			return err
 		}
 		delay := delays.next()
 		if err.Code != codes.NotFound {
-			c.cell.nodes.leave(stream)
+			c.client.nodes.leave(stream)
 			if delays.hasPeaked {
 				c.warn("cannot receive messages, retrying: %v", err)
 			}

@@ -4,12 +4,16 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"net"
 	"os"
 	"runtime"
 	"strings"
 	"sync"
 	"testing"
 	"time"
+
+	"google.golang.org/grpc"
+	"google.golang.org/grpc/codes"
 
 	"example.com/vez"
 )
@@ -125,6 +129,24 @@ func startJob(t *testing.T, client *vez.Client, queue string) (id string, finish
 	})
 	next(t, started)
 	return id, finished, stop, ended
+}
+
+func TestRejectedWorkerLogsAndReturnsTheError(t *testing.T) {
+	listener, err := net.Listen("tcp", "127.0.0.1:0")
+	must(t, err)
+	server := grpc.NewServer() // Without any service.
+	go server.Serve(listener)
+	defer server.Stop()
+	queue, client := queueName(), newClient(t, vez.Options{Address: listener.Addr().String()})
+
+	_, ended := consume(t, client, queue, 1, func(context.Context, *vez.Job) error { return nil })
+
+	if failure := (*vez.Error)(nil); !errors.As(next(t, ended), &failure) || failure.Code != codes.Unimplemented {
+		t.Errorf("Got %v", failure)
+	}
+	if warnings(queue, "the worker stopped") == 0 {
+		t.Errorf("Expected a warning. The log:\n%s", logged.String())
+	}
 }
 
 func TestShutdownReleasesAJobWhateverItsVerdict(t *testing.T) {

@@ -21,7 +21,6 @@ const (
 type effects struct {
 	keepsResult bool
 	batch       *proto.BatchRef         // The batch that the job belongs to.
-	cell        *cell                   // Only if the job has no tenant, so that its messages may belong to other cells.
 	warn        func(progressErr error) // Nil without a worker.
 	warnOnce    sync.Once
 
@@ -120,11 +119,7 @@ func (j *Job) encode(
 	own.mutex.Lock()
 	inject := own.inject
 	own.mutex.Unlock()
-	encoded, err := encode(message, inject)
-	if err == nil && own.cell != nil {
-		err = own.cell.checkStays(message)
-	}
-	return encoded, err
+	return encode(message, inject)
 }
 
 // add adds a message to the ack, unless encoding it has returned an error.

@@ -35,9 +35,9 @@ func (e loggedError) Unwrap() error { return e.cause }
 func (c *consumer) logFailure(task *task, delivery *proto.Delivery, result report, text string) {
 	job := jobOf(delivery, task, nil)
 	isLast := job.IsLastAttempt || task.effects.isLastOfType.Load()
-	log := c.cell.logger.Warn
+	log := c.client.options.Logger.Warn
 	if result.isRejected || isReportable(result.verdict, job.StopReason(), job.Attempts == 0, isLast) {
-		log = c.cell.logger.Error
+		log = c.client.options.Logger.Error
 	} else if result.isPostponed() {
 		return
 	}

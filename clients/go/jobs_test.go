@@ -157,6 +157,24 @@ func TestStopJobIsNotRepeatedAfterABrokenConnection(t *testing.T) {
 	}
 }
 
+func TestMessagesWithoutATenantAreCancelledAsThoseOfTheTenantDefault(t *testing.T) {
+	queue := newQueue(t)
+	publish(t, broker.Client, queue, "x")
+	_, err := broker.Client.Publish(background, vez.NewMessage(queue, "x", vez.Tenant("acme")))
+	must(t, err)
+	if cancelled, err := broker.Client.CancelAll(background, queue, "default"); cancelled != 1 || err != nil {
+		t.Errorf("Got %d and %v", cancelled, err)
+	}
+}
+
+func TestRejectedAdminChangeHasTheReasonOfTheBroker(t *testing.T) {
+	queue := newQueue(t)
+	request := &vezpb.StopJobRequest{Queue: queue, MessageId: publish(t, broker.Client, queue, "x")}
+	if _, err := broker.Client.Admin().StopJob(background, request); reason(err) != "LEASE_NOT_FOUND" {
+		t.Errorf("Got %v", err)
+	}
+}
+
 func TestAdminChangeFailsOverFromANodeThatIsDown(t *testing.T) {
 	request := &vezpb.PurgeMessagesRequest{Queue: newQueue(t)}
 	for range 10 { // The first node is random.

@@ -26,9 +26,6 @@ const (
 	unansweredBytes = 32 * 1024 * 1024
 	messageBytes    = 2 * 1024
 
-	// With several cells, nobody waits for room in a cell that has answered no message for this time.
-	silenceTime = 3 * time.Second
-
 	// After this time without messages for a queue, its stream ends.
 	idleTime = 10 * time.Second
 
@@ -104,32 +101,28 @@ type outcome struct {
 	err       *Error
 }
 
-// publisher sends messages to any number of queues in one cell.
+// publisher sends messages to any number of queues.
 type publisher struct {
-	cell         string
 	nodes        *nodes
 	timeout      time.Duration
 	isIdempotent bool
 	closing      chan struct{}
 	failures     failureLog
 
-	isOneOfSeveral bool // Whether the client has other cells.
-
 	mutex      sync.Mutex
 	outboxes   map[string]*outbox
 	unanswered int           // bytes
 	ofMembers  int           // The part of unanswered that batches of jobs limit themselves.
 	answered   chan struct{} // Closed with the next answer.
-	answeredAt time.Time     // When the cell last answered a message, or had none to answer.
 }
 
-func newPublisher(nodes *nodes, options Options, logger Logger) *publisher {
+func newPublisher(nodes *nodes, options Options) *publisher {
 	return &publisher{
 		nodes:        nodes,
 		timeout:      options.Timeout,
 		isIdempotent: !options.DisableIdempotency,
 		closing:      make(chan struct{}),
-		failures:     failureLog{logger: logger},
+		failures:     failureLog{logger: options.Logger},
 		outboxes:     map[string]*outbox{},
 		answered:     make(chan struct{}),
 	}
@@ -150,10 +143,7 @@ func (p *publisher) send(
 	p.mutex.Lock()
 	defer p.mutex.Unlock()
 	if err := p.awaitRoom(ctx, result.size+messageBytes, start); err != nil {
-		return nil, p.inCell(err)
-	}
-	if p.unanswered == 0 {
-		p.answeredAt = time.Now()
+		return nil, err
 	}
 	p.unanswered += result.size + messageBytes
 	if backlog != nil {
@@ -195,19 +185,11 @@ func (p *publisher) awaitRoom(ctx context.Context, bytes int, start time.Time) e
 			return nil
 		case time.Since(start) >= p.timeout:
 			return &Error{Code: codes.DeadlineExceeded, message: "not accepted in time: too many messages are awaiting confirmation"}
-		case p.isOneOfSeveral && time.Since(p.answeredAt) >= silenceTime:
-			// Waiting would hold up the caller's messages for other cells.
-			return &Error{Code: codes.Unavailable, message: "not sent: the cell is not responding and its buffer is full"}
 		}
 		answered := p.answered
-		var stalled <-chan time.Time
-		if p.isOneOfSeveral {
-			stalled = time.After(silenceTime - time.Since(p.answeredAt))
-		}
 		p.mutex.Unlock()
 		select {
 		case <-answered:
-		case <-stalled:
 		case <-ctx.Done():
 		}
 		p.mutex.Lock()
@@ -261,7 +243,6 @@ func (p *publisher) finish(result *Result, last outcome) {
 	if result.err != nil && result.waiters == 0 {
 		p.failures.add(result.queue, result.err)
 	}
-	result.err = p.inCell(result.err)
 	result.message = nil
 	result.timeout.Stop()
 	close(result.done)
@@ -271,17 +252,6 @@ func (p *publisher) finish(result *Result, last outcome) {
 	}
 	close(p.answered)
 	p.answered = make(chan struct{})
-}
-
-// inCell returns the same error with the name of the cell, if the client has several.
-func (p *publisher) inCell(err error) error {
-	failure, isKnown := err.(*Error)
-	if !isKnown || !p.isOneOfSeveral {
-		return err
-	}
-	named := *failure
-	named.message = "Cell " + p.cell + ": " + failure.message
-	return &named
 }
 
 // close waits until every message has succeeded or failed.
@@ -527,7 +497,6 @@ func (o *outbox) finish(batch []*Result, outcomes map[*Result]outcome) *Error {
 			o.hold(each, err, now)
 		} else {
 			o.publisher.finish(each, outcomes[each])
-			o.publisher.answeredAt = now
 		}
 	}
 	if len(again) > 0 {

@@ -214,30 +214,12 @@ func (c *Client) declare(ctx context.Context, target *proto.Target, settings *pr
 	} else if target.Tenant != nil {
 		subject += ", tenant " + *target.Tenant
 	}
-	return c.declareInAll(func(_ int, cell *cell) error {
-		view := &proto.SettingsView{}
-		err := c.call(ctx, cell, "VezAdmin/Declare", &proto.DeclareRequest{Target: target, Settings: settings}, view, isHarmless)
-		if len(view.Hidden) > 0 && settings != nil {
-			cell.warn("%s: an operator has overridden %s, so the declared value does not apply", subject, strings.Join(view.Hidden, ", "))
-		}
-		return err
-	})
-}
-
-func (c *Client) declareInAll(declare func(index int, cell *cell) error) error {
-	errs := inParallel(c.cells.all, declare)
-	failure, ok := firstError(errs...).(*Error)
-	if !ok || len(errs) == 1 {
-		return firstError(errs...)
+	view := &proto.SettingsView{}
+	err := c.call(ctx, "VezAdmin/Declare", &proto.DeclareRequest{Target: target, Settings: settings}, view, isHarmless)
+	if len(view.Hidden) > 0 && settings != nil {
+		c.warn("%s: an operator has overridden %s, so the declared value does not apply", subject, strings.Join(view.Hidden, ", "))
 	}
-	var missing []string
-	for i, err := range errs {
-		if err != nil {
-			missing = append(missing, c.cells.all[i].name)
-		}
-	}
-	failure.message = "Not declared in cells " + strings.Join(missing, ", ") + " (safe to retry): " + failure.message
-	return failure
+	return err
 }
 
 // settingsCheck converts numbers, and remembers the first one that the protocol cannot express. The broker checks the rest.

@@ -75,18 +75,17 @@ func (c *Client) Lookup(ctx context.Context, handle Handle, wait time.Duration) 
 	if err := firstError(err, checkDuration("wait", wait), checkUnit("wait", wait)); err != nil {
 		return Status{}, err
 	}
-	cell := c.cells.of(key.Queue, key.Tenant)
 	for deadline := time.Now().Add(wait); ; {
 		step := min(wait, waitTimeMax)
 		request := &proto.LookupRequest{Queue: key.Queue, Tenant: key.Tenant, UniqueKey: key.UniqueKey, WaitMs: uint32(millis(step))}
 		response := &proto.LookupResponse{}
 		limited, cancel := context.WithTimeout(ctx, min(c.options.Timeout, tenYears)+step)
-		err := cell.nodes.call(limited, "VezService/Lookup", request, response, isHarmless)
+		err := c.nodes.call(limited, "VezService/Lookup", request, response, isHarmless)
 		if cancel(); err != nil {
-			return Status{}, cell.publisher.inCell(err)
+			return Status{}, err
 		}
 		if !isKnown(response.State) {
-			return Status{}, cell.publisher.inCell(invalidResponse("unknown result " + response.State.String()))
+			return Status{}, invalidResponse("unknown result " + response.State.String())
 		}
 		status := statusOf(response)
 		switch status.State {

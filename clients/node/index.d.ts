@@ -10,13 +10,7 @@ export type { admin };
  * The calls of `VezAdmin`; see docs/guides/managing-jobs.md. An unknown field is a TypeError. A change is never executed twice:
  * after a broken connection, the VezError has the reason `OUTCOME_UNKNOWN`.
  */
-export interface Admin extends admin.AdminCalls {
-  /** Returns the calls for one cell. By default, the request's `tenant` chooses the cell. */
-  inCell(name: string): Admin;
-
-  /** Returns the calls for the cell of a tenant, or of a queue without tenants. It does not filter by tenant. */
-  inCellOf(tenantOrQueue: string): Admin;
-}
+export type Admin = admin.AdminCalls;
 
 /** The options of a message. All strings must be valid Unicode, without unpaired surrogates. */
 export interface MessageOptions {
@@ -535,12 +529,11 @@ export class VezError extends Error {
 export interface ClientOptions {
   /**
    * Such as `http://localhost:5555`, or `https://node1:5555,node2:5555` for some or all nodes of a cluster; by
-   * default the environment variable `VEZ_ADDR`. For several cells, name them: `a=https://a1,a2;b=https://b1`,
-   * optionally with entries such as `pin:acme=b` and `consume:a`. See docs/operations/cells.md.
+   * default the environment variable `VEZ_ADDR`.
    */
   address?: string;
 
-  /** By default the environment variable `VEZ_API_KEY`. If cells have different keys: `a=KEY;b=KEY`. */
+  /** By default the environment variable `VEZ_API_KEY`. */
   apiKey?: string;
 
   /**
@@ -740,7 +733,6 @@ export class Client {
    *
    * `concurrency` is the number of handlers that run in parallel, 1 to 10,000, by default 1. While jobs are short, the
    * consumer also prefetches about 10 ms of work.
-   * With several cells, it is divided among them, and must be at least their number, which is then the default.
    */
   consume<T>(queue: string, handler: Handler<T>, options?: { concurrency?: number }): Consumer;
 

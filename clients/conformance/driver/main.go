@@ -407,7 +407,7 @@ func execute(ctx context.Context, client *vez.Client, order command) (event, err
 		return event{"cancelled_all": count}, err
 	case "stop_job":
 		request := &vezpb.StopJobRequest{Queue: order.Queue, MessageId: order.ID, Drop: order.Drop}
-		_, err := client.Admin().InCellOf(order.Queue).StopJob(ctx, request)
+		_, err := client.Admin().StopJob(ctx, request)
 		return event{"stopping": order.ID}, err
 	case "declare_schedules":
 		var schedules []vez.Message

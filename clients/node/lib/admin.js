@@ -47,13 +47,9 @@ const requestOf = (path, type, given) => {
   return request;
 };
 
-const call = async (cells, chosen, method, given = {}, ...rest) => {
+const call = async (publisher, method, given = {}, ...rest) => {
   validate.noMore('an admin call, which takes one request', rest);
   const request = requestOf('request', method.resolve().resolvedRequestType, given);
-  if (!chosen && cells.all.length > 1 && (request.tenant || 'default') === 'default') {
-    throw new TypeError('The request has no tenant that chooses a cell. Use admin.inCell() or inCellOf()');
-  }
-  const { publisher } = chosen ?? cells.of('', request.tenant);
   const shouldRepeat = method.options?.idempotency_level === 'NO_SIDE_EFFECTS' ? isHarmless : wasNotExecuted;
   return publisher.call(`VezAdmin/${method.name}`, request, shouldRepeat).catch((error) => {
     const isUnknown = error.isRetryable && !shouldRepeat(error);
@@ -61,15 +57,11 @@ const call = async (cells, chosen, method, given = {}, ...rest) => {
   });
 };
 
-/** Returns `client.admin`. Without a chosen cell, the request's tenant decides. */
-const adminOf = (cells, chosen) => {
-  const named = (name) => cells.all.find((each) => each.name === name);
-  const admin = {
-    inCell: (name) => adminOf(cells, named(name) ?? validate.fail('name', 'a cell of the address', name)),
-    inCellOf: (key) => adminOf(cells, cells.of('', validate.identifier('tenantOrQueue', key, 1_024))),
-  };
+/** Returns `client.admin`. */
+const adminOf = (publisher) => {
+  const admin = {};
   for (const method of root.lookupService('vez.v1.VezAdmin').methodsArray) {
-    admin[method.name.replace(/^./, (first) => first.toLowerCase())] = call.bind(null, cells, chosen, method);
+    admin[method.name.replace(/^./, (first) => first.toLowerCase())] = call.bind(null, publisher, method);
   }
   return admin;
 };

@@ -10,8 +10,7 @@ const { inject } = require('./telemetry.js');
 const UNANSWERED_MAX = 2_048;
 
 /** Lets `fill` publish the members for a published follow-up, and closes or cancels the batch. */
-const runBatch = async (cell, queue, tenant, published, fill) => {
-  const { publisher, warn } = cell;
+const runBatch = async ({ publisher, headers, warn }, queue, tenant, published, fill) => {
   const isSkipped = published.status === 'skipped'; // The ID is then that of another producer's batch.
   const reference = { queue, uniqueKey: published.uniqueKey, messageId: published.id };
   const unanswered = new Set();
@@ -29,13 +28,10 @@ const runBatch = async (cell, queue, tenant, published, fill) => {
     }
     const message = messageOf(...args);
     const member = within(tenant, encode(message), reference);
-    if (!tenant) {
-      cell.checkStays(message.queue, member);
-    }
     if (isSkipped) {
       return Promise.resolve();
     }
-    addHeaders(member, cell.headers);
+    addHeaders(member, headers);
     inject(member);
     const answered = publisher
       .publish(message.queue, member, owner)

@@ -6,10 +6,9 @@ const { setTimeout: sleep } = require('node:timers/promises');
 const { version } = require('../package.json');
 const { adminOf } = require('./admin.js');
 const { runBatch } = require('./batch.js');
-const { Cells } = require('./cells.js');
 const { Nodes } = require('./connection.js');
-const { Consumer, combine, handle, unlessCalledByJob } = require('./consumer.js');
-const { VezError, invalidResponse, isHarmless, warnerOf } = require('./errors.js');
+const { Consumer, handle, unlessCalledByJob } = require('./consumer.js');
+const { invalidResponse, isHarmless, warnerOf } = require('./errors.js');
 const { fromJson } = require('./job.js');
 const { addHeaders, encode, encodeFollowUp, messageOf, outboxRow } = require('./message.js');
 const { checkMiddleware, withMiddleware } = require('./middleware.js');
@@ -123,10 +122,12 @@ class MessageStream extends Writable {
 }
 
 class Client {
-  #cells;
+  #nodes;
+  #publisher;
   #admin;
   #middleware;
   #headers;
+  #timeoutMs;
   #shutdownTimeoutMs;
   #warn;
   #worker;
@@ -165,13 +166,9 @@ class Client {
     this.#warn = warnerOf(logger);
     this.#worker = { name: validate.identifier('workerName', workerName), client: `vez-node/${version}` };
     this.#shutdownTimeoutMs = validate.number('shutdownTimeoutMs', shutdownTimeoutMs, 0, TIMER_MS_MAX);
-    const callMs = validate.number('timeoutMs', timeoutMs, 1, TIMER_MS_MAX);
-    this.#cells = new Cells(address, apiKey, this.#warn, (addresses, key, warn, name) => {
-      // If only some cells use TLS, the option is for them.
-      const isPlain = addresses !== address && addresses.startsWith('http://') && address.includes('https://');
-      const nodes = new Nodes(addresses, key, isPlain ? {} : tls, warn);
-      return { nodes, headers, publisher: new Publisher(nodes, callMs, idempotent, warn, name) };
-    });
+    this.#timeoutMs = validate.number('timeoutMs', timeoutMs, 1, TIMER_MS_MAX);
+    this.#nodes = new Nodes(address, apiKey, tls, this.#warn);
+    this.#publisher = new Publisher(this.#nodes, this.#timeoutMs, idempotent, this.#warn);
   }
 
   async declareQueue(queue, settings = {}, ...rest) {
@@ -197,37 +194,21 @@ class Client {
     if (!Array.isArray(schedules)) {
       validate.fail('schedules', 'an array of Messages', schedules);
     }
-    const parts = new Map(this.#cells.all.map((cell) => [cell, { queue, schedules: [] }]));
+    const request = { queue, schedules: [] };
     for (const [index, message] of schedules.entries()) {
       const encoded = encode(message);
       if (message.queue !== queue || !encoded.repeat) {
         throw new TypeError(`schedules[${index}] must be a message for queue ${queue} with cron or everyMs`);
       }
-      parts.get(this.#cells.of(queue, encoded.tenant)).schedules.push(encoded);
+      request.schedules.push(encoded);
     }
-    await this.#declareInAll((cell) => cell.publisher.call('VezAdmin/DeclareSchedules', parts.get(cell), isHarmless));
+    await this.#publisher.call('VezAdmin/DeclareSchedules', request, isHarmless);
   }
 
-  #declare(subject, target, settings) {
-    return this.#declareInAll(async ({ publisher, warn }) => {
-      const { hidden } = await publisher.call('VezAdmin/Declare', { target, settings }, isHarmless);
-      if (settings && hidden.length > 0) {
-        warn(`${subject}: an operator has overridden ${hidden.join(', ')}, so the declared value does not apply`);
-      }
-    });
-  }
-
-  async #declareInAll(declare) {
-    const { all } = this.#cells;
-    const outcomes = await Promise.allSettled(all.map(declare));
-    const error = outcomes.find(({ reason }) => reason)?.reason;
-    if (error instanceof VezError && all.length > 1) {
-      const missing = all.filter((cell, index) => outcomes[index].reason).map(({ name }) => name);
-      const text = `Not declared in cells ${missing.join(', ')} (safe to retry): ${error.message}`;
-      throw new VezError(error.code, text, error.reason, error.retryAfterMs);
-    }
-    if (error) {
-      throw error;
+  async #declare(subject, target, settings) {
+    const { hidden } = await this.#publisher.call('VezAdmin/Declare', { target, settings }, isHarmless);
+    if (settings && hidden.length > 0) {
+      this.#warn(`${subject}: an operator has overridden ${hidden.join(', ')}, so the declared value does not apply`);
     }
   }
 
@@ -238,9 +219,7 @@ class Client {
   /** Takes pairs of a queue and a vez.v1.NewMessage, and returns a promise for each. */
   #send(pairs) {
     pairs.forEach(([, message]) => addHeaders(message, this.#headers));
-    return traceSend(pairs, (queue, message) =>
-      this.#cells.of(queue, message.tenant).publisher.publish(queue, message),
-    );
+    return traceSend(pairs, (queue, message) => this.#publisher.publish(queue, message));
   }
 
   async publish(...args) {
@@ -270,16 +249,18 @@ class Client {
     validate.noMore('batch(followUp, fill, options)', rest);
     validate.fill(fill);
     const published = await this.#publish(message.queue, followUp);
-    return runBatch(this.#cells.of(message.queue, followUp.tenant), message.queue, followUp.tenant, published, fill);
+    const client = { publisher: this.#publisher, headers: this.#headers, warn: this.#warn };
+    return runBatch(client, message.queue, followUp.tenant, published, fill);
   }
 
   async lookup(...args) {
     const request = targetOf('lookup', args, { waitMs: 0 });
-    const { publisher } = this.#cells.of(request.queue, request.tenant);
     let leftMs = validate.number('waitMs', request.waitMs, 0, validate.DURATION_MS_MAX);
     for (const deadline = performance.now() + leftMs; ;) {
       const waitMs = Math.min(Math.ceil(leftMs), WAIT_MS_MAX);
-      const status = statusOf(await publisher.call('VezService/Lookup', { ...request, waitMs }, isHarmless, waitMs));
+      const status = statusOf(
+        await this.#publisher.call('VezService/Lookup', { ...request, waitMs }, isHarmless, waitMs),
+      );
       leftMs = deadline - performance.now();
       if (FINAL.includes(status.state) || leftMs <= 0) {
         return status;
@@ -292,7 +273,7 @@ class Client {
   async cancel(...args) {
     const { queue, tenant, uniqueKey } = targetOf('cancel', args, {});
     const request = { queue, uniqueKeys: [uniqueKey], tenant };
-    const { results } = await this.#cells.of(queue, tenant).publisher.call('VezService/Cancel', request, isHarmless);
+    const { results } = await this.#publisher.call('VezService/Cancel', request, isHarmless);
     return nameOf(results[0], 'CANCEL_RESULT_');
   }
 
@@ -300,22 +281,18 @@ class Client {
     validate.noMore('cancelAll(queue, tenant)', rest);
     const request = { queue: validate.queue(queue), tenant: validate.identifier('tenant', tenant, 1_024) };
     const shouldRepeat = (error) => isHarmless(error) || error.reason === 'ALREADY_RUNNING';
-    // The tenant `default` includes messages without a tenant, which are in the cell of their queue, job or batch.
-    const cells = tenant === 'default' ? this.#cells.all : [this.#cells.of(queue, tenant)];
-    const calls = cells.map(({ publisher }) => publisher.call('VezService/CancelAll', request, shouldRepeat));
-    await Promise.allSettled(calls);
-    return (await Promise.all(calls)).reduce((sum, { cancelled }) => sum + cancelled, 0);
+    return (await this.#publisher.call('VezService/CancelAll', request, shouldRepeat)).cancelled;
   }
 
   get admin() {
-    return (this.#admin ??= adminOf(this.#cells));
+    return (this.#admin ??= adminOf(this.#publisher));
   }
 
   consume(queue, handler, options = {}, ...rest) {
     validate.noMore('consume(queue, handler, options)', rest);
     validate.queue(queue);
     validate.handler(handler);
-    const { concurrency } = validate.options('options', options, { concurrency: this.#cells.consumed.length });
+    const { concurrency } = validate.options('options', options, { concurrency: 1 });
     validate.integer('concurrency', concurrency, 1, CONCURRENCY_MAX);
     if (this.#closed) {
       throw new Error('The client is closed');
@@ -327,15 +304,24 @@ class Client {
       );
     }
     const run = withMiddleware(this.#middleware, (job, effects) => handle(handler, job, effects));
-    const settings = { shutdownTimeoutMs: this.#shutdownTimeoutMs, prefetches: !options[NO_PREFETCH] };
-    const consumers = this.#cells.divide(concurrency).map(([cell, part]) => {
-      const consumer = new Consumer(cell, queue, run, { ...this.#worker, concurrency: part }, settings);
-      this.#consumers.add(consumer);
-      this.#watch(consumer);
-      return consumer;
+    const worker = { ...this.#worker, concurrency };
+    const consumer = new Consumer(this.#nodes, queue, run, worker, {
+      timeoutMs: this.#timeoutMs,
+      shutdownTimeoutMs: this.#shutdownTimeoutMs,
+      prefetches: !options[NO_PREFETCH],
+      headers: this.#headers,
+      warn: this.#warn,
     });
+    this.#consumers.add(consumer);
+    this.#watch(consumer);
     this.#hasConsumed = true;
-    return combine(consumers);
+    return {
+      ended: consumer.ended,
+      async stop(...rest) {
+        validate.noMore('stop(); shutdownTimeoutMs is a client option', rest);
+        await unlessCalledByJob([consumer], consumer.shutDown());
+      },
+    };
   }
 
   async #watch(consumer) {
@@ -401,7 +387,8 @@ class Client {
   async #close() {
     await Promise.allSettled([...this.#consumers].map((consumer) => consumer.shutDown()));
     // Only now, because handlers may publish.
-    await Promise.all(this.#cells.all.map(({ nodes, publisher }) => publisher.close().then(() => nodes.close())));
+    await this.#publisher.close();
+    this.#nodes.close();
   }
 }
 

@@ -159,9 +159,15 @@ class Stream {
 
 /** Returns HOST:PORT of each node, and whether they use TLS. */
 const parse = (addresses) => {
+  if (/[=;]/.test(validate.unicode('address', addresses))) {
+    throw new TypeError(
+      'address: cells are no longer supported: list the nodes of one cluster, separated by commas, ' +
+        'and scale out with Raft groups',
+    );
+  }
   const targets = [];
   const protocols = [];
-  for (const part of validate.unicode('address', addresses).split(',')) {
+  for (const part of addresses.split(',')) {
     const text = part.trim();
     const match = /^(?:(https?):\/\/)?(\[[^\]]+\]|[^:/?#@\s]+)(?::(\d+))?\/?$/.exec(text);
     if (!match || match[3] < 1 || match[3] > 65_535) {

@@ -124,11 +124,11 @@ class Work {
   #progressAt = 0;
   #owesProgress = false;
 
-  constructor(delivery, cell, warn) {
+  constructor(delivery, headers, warn) {
     this.id = delivery.message.id; // The handler may change the job.
     this.type = delivery.message.type;
     this.attempt = new Attempt(delivery, warn);
-    this.effects = new Effects(delivery, cell);
+    this.effects = new Effects(delivery, headers);
     this.job = jobOf(delivery, this.#stop, this.effects, this.attempt);
     const { queue, tenant, attempts } = this.job;
     this.logFields = {
@@ -255,13 +255,13 @@ class Work {
 }
 
 /**
- * A running consumer of one queue in one cell.
+ * A running consumer of one queue.
  *
  * The broker gets credit for the free handlers and, while jobs are short, for the messages that `Prefetch` asks for.
  * These become jobs only with a request, which reports their start and settles the jobs before them.
  */
 class Consumer {
-  #cell;
+  #nodes;
   #queue;
   #run; // Calls the middleware and the handler.
   #worker;
@@ -269,7 +269,10 @@ class Consumer {
   #prefetches;
   #prefetch = new Prefetch();
   #requestBytesMax = SAFE_REQUEST_BYTES; // Until the broker has stated its limit.
+  #timeoutMs;
   #shutdownTimeoutMs;
+  #headers;
+  #warn;
   #stream;
   #credit = 0; // Messages that the broker may still send over the stream.
   #running = new Map(); // By message ID, until they are acked, or the broker confirms their nack or release.
@@ -287,14 +290,17 @@ class Consumer {
   #stopAt = Infinity; // When running handlers get the stop signal.
   #endAt = Infinity; // When settlements that are not answered are given up.
 
-  constructor(cell, queue, run, worker, { shutdownTimeoutMs, prefetches }) {
-    this.#cell = cell;
+  constructor(nodes, queue, run, worker, { timeoutMs, shutdownTimeoutMs, prefetches, headers, warn }) {
+    this.#nodes = nodes;
     this.#queue = queue;
     this.#run = run;
     this.#worker = worker;
     this.#concurrency = worker.concurrency;
     this.#prefetches = prefetches;
+    this.#timeoutMs = timeoutMs;
     this.#shutdownTimeoutMs = shutdownTimeoutMs;
+    this.#headers = headers;
+    this.#warn = (text, failure) => warn(`Queue ${queue}: ${text}`, failure);
     const timer = setInterval(() => this.#look(), LOOK_MS);
     this.ended = this.#consume().finally(() => clearInterval(timer));
   }
@@ -338,8 +344,6 @@ class Consumer {
     const sent = this.#unanswered.flat().filter(({ isExtension }) => !isExtension);
     return [...sent.map(({ work }) => work), ...this.#failed, ...this.#settled];
   }
-
-  #warn = (text, failure) => this.#cell.warn(`Queue ${this.#queue}: ${text}`, failure);
 
   /**
    * Calls the handler if the lease is known to be valid. Otherwise, waits for an extension to confirm the lease, and
@@ -687,7 +691,7 @@ class Consumer {
   }
 
   #deliver(delivery) {
-    const work = new Work(delivery, this.#cell, this.#warn);
+    const work = new Work(delivery, this.#headers, this.#warn);
     const before = this.#running.get(work.id);
     if (this.#acked.has(work.id)) {
       work.done = this.#acked.get(work.id);
@@ -756,7 +760,7 @@ class Consumer {
       this.#endAt = now + END_MS;
     }
     this.#stalledMs = this.#unanswered.length + this.#failed.length > 0 ? this.#stalledMs + LOOK_MS : 0;
-    if (this.#stalledMs >= Math.max(this.#cell.publisher.timeoutMs, STALL_MS_MIN)) {
+    if (this.#stalledMs >= Math.max(this.#timeoutMs, STALL_MS_MIN)) {
       this.#reconnect(`the broker has not responded to acks or lease extensions for ${this.#stalledMs} ms`);
     }
     this.#settled.push(...this.#failed.splice(0));
@@ -816,7 +820,7 @@ class Consumer {
 
   /** Receives messages over one stream, until it ends. */
   async #subscribe() {
-    const stream = this.#cell.nodes.open('Subscribe');
+    const stream = this.#nodes.open('Subscribe');
     stream.send({ open: { queue: this.#queue, worker: this.#worker } });
     this.#stream = stream;
     this.#sendNow();
@@ -835,7 +839,7 @@ class Consumer {
     this.#leaveStream();
     const error = await stream.error;
     if (!this.#isOver && error.code !== 'NOT_FOUND') {
-      this.#cell.nodes.leave(stream);
+      this.#nodes.leave(stream);
     }
     return { error, wasOpen: (await stream.headers) !== undefined };
   }
@@ -858,20 +862,4 @@ class Consumer {
   }
 }
 
-/** Returns what the application gets for the consumers of a queue in all cells. If one is rejected, all stop. */
-const combine = (consumers) => {
-  const shutDown = () => Promise.all(consumers.map((consumer) => consumer.shutDown()));
-  const ended = Promise.all(consumers.map((consumer) => consumer.ended))
-    .then(() => {})
-    .finally(shutDown);
-  ended.catch(() => {}); // The consumer has logged the error, and `run` throws it.
-  return {
-    ended,
-    async stop(...rest) {
-      validate.noMore('stop(); shutdownTimeoutMs is a client option', rest);
-      await unlessCalledByJob(consumers, shutDown());
-    },
-  };
-};
-
-module.exports = { Consumer, combine, handle, unlessCalledByJob };
+module.exports = { Consumer, handle, unlessCalledByJob };

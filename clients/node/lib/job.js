@@ -137,11 +137,9 @@ class Effects {
   hasEnded = false;
   #count = 0;
   #headers;
-  #cell; // Only if the job has no tenant, so that its messages may belong to other cells.
 
-  constructor({ message, progress, keepsResult, batch }, cell) {
-    this.#cell = message.tenant ? undefined : cell;
-    this.#headers = cell?.headers;
+  constructor({ progress, keepsResult, batch }, headers) {
+    this.#headers = headers;
     this.progress = progress;
     this.keepsResult = keepsResult;
     this.batch = batch ?? undefined; // The batch that the job belongs to.
@@ -151,7 +149,6 @@ class Effects {
     if (this.hasEnded) {
       throw new Error('The message was not published because the handler has ended. Is an await missing?');
     }
-    this.#cell?.checkStays(queue, message);
     if (++this.#count > MESSAGES_MAX) {
       throw new RangeError(`A job can publish at most ${MESSAGES_MAX} messages. Publish the rest from a follow-on job`);
     }

@@ -251,7 +251,6 @@ const encodeFollowUp = (message, options = {}) => {
   return {
     ...encoded,
     uniqueKey: encoded.uniqueKey || randomUUID({ disableEntropyCache: true }),
-    isKeyRandom: !encoded.uniqueKey,
     idAsKey: undefined,
     batchTimeoutMs: number('timeoutMs', timeoutMs, 1_000, DURATION_MS_MAX),
   };

@@ -344,22 +344,16 @@ class Publisher {
   #timeoutMs;
   #isIdempotent;
   #warn;
-  #cell; // Its name, if the client has several.
   #outboxes = new Map();
   #pending = new Set();
   #isClosed = false;
   #nextStallWarningAt = 0;
 
-  constructor(nodes, timeoutMs, isIdempotent, warn, cell) {
-    this.#cell = cell;
+  constructor(nodes, timeoutMs, isIdempotent, warn) {
     this.#warn = warn;
     this.#nodes = nodes;
     this.#timeoutMs = timeoutMs;
     this.#isIdempotent = isIdempotent;
-  }
-
-  get timeoutMs() {
-    return this.#timeoutMs;
   }
 
   /** owner: for a member, `{ id, hasFailed() }` of its batch. */
@@ -394,10 +388,6 @@ class Publisher {
     }
     try {
       return await call;
-    } catch (error) {
-      const { code, message, reason, retryAfterMs } = error;
-      const isNamed = this.#cell && error instanceof VezError;
-      throw isNamed ? new VezError(code, `Cell ${this.#cell}: ${message}`, reason, retryAfterMs) : error;
     } finally {
       this.#pending.delete(call);
       if (this.#pending.size === 0) {

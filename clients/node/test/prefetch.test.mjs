@@ -86,8 +86,8 @@ test('repeats releases until the broker confirms them', async (t) => {
       error: { code: 'UNAVAILABLE' },
     };
   };
-  const cell = { nodes: { open, leave() {} }, publisher: { timeoutMs: HOUR_MS }, warn() {} };
-  const consumer = new Consumer(cell, 'q', () => {}, { concurrency: 1 }, { shutdownTimeoutMs: 0 });
+  const settings = { timeoutMs: HOUR_MS, shutdownTimeoutMs: 0, warn() {} };
+  const consumer = new Consumer({ open, leave() {} }, 'q', () => {}, { concurrency: 1 }, settings);
   t.after(() => consumer.shutDown());
   await until(() => released.length >= streams.length);
   assert.deepEqual(released.slice(0, streams.length), [[], [leaseId], [leaseId, leaseId], []]);

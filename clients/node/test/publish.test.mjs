@@ -465,6 +465,25 @@ test('says why a call waits', async (t) => {
   assert.match(warnings[0], new RegExp(`No broker is available.*:${port}\\D{0,2}$`));
 });
 
+test('rejects an address with cells', () => {
+  for (const address of ['a=https://a1:5555,a2:5555', 'a1;b1']) {
+    assert.throws(() => new Client({ address }), /^TypeError: address: cells are no longer supported: list the nodes/);
+  }
+});
+
+test('cancels messages without a tenant as those of the tenant default', async (t) => {
+  const [client, queue] = [clientOf(t), await createQueue()];
+  await client.publish(queue, 'x');
+  await client.publish(queue, 'x', { tenant: 'acme' });
+  assert.equal(await client.cancelAll(queue, 'default'), 1);
+});
+
+test('a rejected admin change has the reason of the broker', async (t) => {
+  const [client, queue] = [clientOf(t), await createQueue()];
+  const { id } = await client.publish(queue, 'x');
+  await assert.rejects(client.admin.stopJob({ queue, messageId: id }), { reason: 'LEASE_NOT_FOUND' });
+});
+
 test('an admin change fails over from a node that is down', async (t) => {
   const queue = await createQueue();
   const address = `${process.env.VEZ_ADDR},127.0.0.1:${CLOSED_PORT}`;

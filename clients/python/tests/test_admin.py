@@ -26,6 +26,12 @@ def test_error_names_the_field_and_what_it_takes(client, mistake, error):
         client.admin.peek_messages(queue="hooks", **mistake)
 
 
+def test_rejected_change_has_the_reason_of_the_broker(client, queue):
+    with pytest.raises(vez.VezError) as raised:
+        client.admin.stop_job(queue=queue, message_id=client.publish(queue, "x").id)
+    assert raised.value.reason == "LEASE_NOT_FOUND"
+
+
 def test_change_fails_over_from_a_node_that_is_down(broker, queue):
     async def purge():
         async with vez.AsyncClient(f"{broker.address},127.0.0.1:1") as client:

@@ -84,6 +84,12 @@ def test_rejects_invalid_client_option(field, value):
         vez.Client(**{"address": "https://localhost", field: value})
 
 
+@pytest.mark.parametrize("address", ["a=https://a1:5555,a2:5555", "a1;b1"])
+def test_rejects_address_with_cells(address):
+    with pytest.raises(ValueError, match=r"^address: cells are no longer supported: list the nodes of one cluster"):
+        vez.Client(address)
+
+
 @pytest.mark.parametrize("options", [{"address": "http://a:s3cret@b"}, {"tls_key": "-----BEGIN s3cret"}])
 def test_does_not_repeat_secrets(options):
     with pytest.raises(ValueError) as error:
@@ -197,6 +203,12 @@ def test_uses_tls_variable_unless_address_says_http(address, monkeypatch):
         vez.Client(address)
 
 
+def test_tls_files_require_an_https_address(tmp_path):
+    (file := tmp_path / "ca.pem").write_text("-----BEGIN CERTIFICATE-----")
+    with pytest.raises(ValueError, match="begins with https://"):
+        vez.Client("http://host", tls_ca=file)
+
+
 def test_unknown_option_lists_the_known_ones():
     with vez.Client() as client, pytest.raises(TypeError, match=r"^countdown: unknown option.* delay, at, ttl"):
         client.publish("orders", b"", countdown=5)
@@ -207,7 +219,7 @@ def test_trusts_the_authorities_of_ssl_cert_file_unless_others_are_named(tmp_pat
     for variable in ("SSL_CERT_FILE", "VEZ_TLS_CA_CERT"):
         (tmp_path / variable).write_text(f"-----BEGIN {variable}")
         monkeypatch.setenv(variable, str(tmp_path / variable))
-        assert vez.Client("https://host")._cells.all[0].nodes._endpoints.tls.ca.endswith(variable.encode())
+        assert vez.Client("https://host")._endpoints.tls.ca.endswith(variable.encode())
 
 
 def test_warns_if_ssl_cert_file_is_missing(tmp_path, monkeypatch, caplog):

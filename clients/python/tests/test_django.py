@@ -202,19 +202,6 @@ def test_misspelt_tenant_argument(broker, caplog):
         assert caplog.text.count("tenant_argument must name a task parameter") == warnings
 
 
-def test_worker_runs_tasks_while_a_cell_is_down(broker):
-    address = f"b=127.0.0.1:1;a={broker.address};pin:acme=a"
-    with Tasks(broker, client={"address": address}) as tasks, ThreadPoolExecutor() as pool:
-        worker = pool.submit(call_command, "vez_worker")
-        try:
-            wait_until(lambda: tasks.queue in str(broker.call("fila.v1.FilaAdmin/ListQueues")))
-            result = tasks(add).enqueue(1, 2, tenant="acme")
-            wait_until(lambda: add.get_result(result.id).is_finished)
-        finally:
-            default_task_backend.client.close()
-        worker.result()
-
-
 SCHEDULES = []
 
 
@@ -240,11 +227,10 @@ def test_worker_ends_if_its_schedules_are_invalid(tasks):
         call_command("vez_worker")
 
 
-def test_worker_with_cells_ends_if_its_settings_are_invalid(broker):
-    with Tasks(broker, client={"address": f"a={broker.address};b={broker.address}"}) as tasks:
-        default_task_backend.options["queues"][tasks.queue]["max_atempts"] = 1
-        with pytest.raises(CommandError, match="max_atempts"):
-            call_command("vez_worker")
+def test_worker_ends_if_its_settings_are_invalid(tasks):
+    default_task_backend.options["queues"][tasks.queue]["max_atempts"] = 1
+    with pytest.raises(CommandError, match="max_atempts"):
+        call_command("vez_worker")
 
 
 def test_publishes_only_what_is_committed(tasks):

@@ -71,7 +71,7 @@ def test_prefetches_recent_work_only_if_jobs_are_short():
 
 
 def test_repeats_releases_until_the_broker_confirms_them():
-    consumer = Consumer(Mock(publisher=Mock(timeout=60)), "q", Mock(has_ended=False), 1, 0, "worker")
+    consumer = Consumer(Mock(), "q", Mock(has_ended=False), 1, 60, 0, "worker")
     consumer._prefetch.add(service_pb2.Delivery(lease_id=b"a"))
 
     def releases():

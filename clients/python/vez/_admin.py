@@ -9,7 +9,6 @@ from typing import TYPE_CHECKING, Any, Callable, Generic, TypeVar
 from google.protobuf.descriptor_pb2 import MethodOptions
 
 from . import _errors
-from ._cells import Cell
 from ._errors import VezError
 from ._proto import admin_pb2, settings_pb2
 
@@ -35,18 +34,8 @@ class Admin(Generic[_Result]):
     is never executed twice: after a broken connection, it raises VezError with the reason ``OUTCOME_UNKNOWN``.
     """
 
-    def __init__(self, client: Client, run: Callable[[Callable[[], Any]], _Result], cell: str | None = None) -> None:
-        self._client, self._run, self._cell = client, run, cell
-
-    def in_cell(self, name: str) -> Admin[_Result]:
-        """Returns the calls for one cell. By default, the request's ``tenant`` chooses the cell."""
-        if name not in (names := [each.name for each in self._client._cells.all]):
-            raise ValueError(f"Unknown cell {name!r}; the address lists {names}")
-        return Admin(self._client, self._run, name)
-
-    def in_cell_of(self, tenant_or_queue: str) -> Admin[_Result]:
-        """Returns the calls for the cell of a tenant, or of a queue without tenants. It does not filter by tenant."""
-        return self.in_cell(self._client._cells.of("", tenant_or_queue).name)
+    def __init__(self, client: Client, run: Callable[[Callable[[], Any]], _Result]) -> None:
+        self._client, self._run = client, run
 
     def __dir__(self) -> list[str]:
         return [*super().__dir__(), *_METHODS]
@@ -67,21 +56,13 @@ class Admin(Generic[_Result]):
     def _call(self, method: Any, request: Any) -> Any:
         is_read = method.GetOptions().idempotency_level == MethodOptions.NO_SIDE_EFFECTS
         should_repeat = _errors.is_transient if is_read else _was_not_executed
-        cell, response = self._choose(getattr(request, "tenant", "")), _TYPES[method.output_type.name]
+        response = _TYPES[method.output_type.name]
         try:
-            return self._client._call(cell, f"VezAdmin/{method.name}", request, response, should_repeat)
+            return self._client._call(f"VezAdmin/{method.name}", request, response, should_repeat)
         except VezError as error:
             if error.is_retryable and not should_repeat(error):
                 raise VezError(error.code, f"outcome unknown: {error}", _errors.OUTCOME_UNKNOWN) from None
             raise
-
-    def _choose(self, tenant: str) -> Cell:
-        cells = self._client._cells
-        if self._cell is not None:
-            return next(each for each in cells.all if each.name == self._cell)
-        if len(cells.all) > 1 and tenant in ("", "default"):
-            raise ValueError("The request has no tenant that chooses a cell. Use admin.in_cell() or in_cell_of()")
-        return cells.of("", tenant)
 
 
 def _check_field(request_type: Any, name: str, value: object) -> None:

@@ -136,7 +136,7 @@ class AsyncClient:
         return Admin(self._client, _in_daemon_thread)
 
     def consume(
-        self, queue: str, handler: Callable[[Job], Awaitable[object]], *, concurrency: int | None = None
+        self, queue: str, handler: Callable[[Job], Awaitable[object]], *, concurrency: int = 1
     ) -> AsyncConsumer:
         """Runs an ``async def`` handler for each message, as a task on the running loop. See `Client.consume`.
 
@@ -199,7 +199,4 @@ class AsyncConsumer:
     async def wait(self) -> None:
         """Waits until the consumer has ended. See `Consumer.wait`."""
         self._consumer._before_waiting()
-        await asyncio.gather(
-            *(asyncio.wrap_future(each._ended) for each in self._consumer._parts), return_exceptions=True
-        )
-        self._consumer.wait()  # Does not block any more.
+        await asyncio.wrap_future(self._consumer._ended)

@@ -35,8 +35,7 @@ class Batch:
         self._queue, self._follow_up = _message.encode(follow_up)
         _message.make_follow_up(self._follow_up, follow_up, timeout)
         self._client = client
-        self._cell = client._cells.of(self._queue, self._follow_up.tenant)
-        self._members = Members(self._cell.publisher)
+        self._members = Members(client._publisher)
         self._published: Published | None = None
         self._lock = threading.Lock()
         self._is_open = False  # Guarded by the lock.
@@ -60,7 +59,7 @@ class Batch:
 
         If a member is not accepted, a later call or the end of the block raises its VezError.
         """
-        if (room := self._add(message)) and not self._cell.publisher.is_in_callback:
+        if (room := self._add(message)) and not self._client._publisher.is_in_callback:
             room.result()
 
     def __enter__(self) -> Batch:
@@ -95,8 +94,6 @@ class Batch:
             if not self._is_open:
                 raise RuntimeError("The batch is not open. Publish its members inside its 'with' block.")
             _message.within(self._follow_up.tenant, member, self._reference)
-            if member.unique_key and not member.tenant:
-                self._cell.check_stays(queue)
             return None if self.published.status == "skipped" else self._members.add(queue, member)
 
     def _cancel(self, cause: BaseException) -> None:
@@ -109,7 +106,7 @@ class Batch:
 
     def _close(self, *, cancel: bool) -> None:
         request = service_pb2.CloseBatchRequest(batch=self._reference, tenant=self._follow_up.tenant, cancel=cancel)
-        self._client._call(self._cell, "VezService/CloseBatch", request, service_pb2.CloseBatchResponse)
+        self._client._call("VezService/CloseBatch", request, service_pb2.CloseBatchResponse)
 
 
 class AsyncBatch:

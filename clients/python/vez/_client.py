@@ -9,23 +9,24 @@ import signal
 import threading
 import time
 from collections.abc import Iterable, Iterator, Mapping, Sequence
-from concurrent.futures import Future, as_completed
+from concurrent.futures import Future
 from contextlib import contextmanager
 from datetime import timedelta
 from functools import partial
-from typing import TYPE_CHECKING, Any, Callable, Literal, NoReturn, TypeVar, Union, cast, overload
+from typing import TYPE_CHECKING, Any, Callable, Literal, NoReturn, Union, cast, overload
 
 from . import _arguments, _errors, _handler, _message, _middleware, _process, _route, _settings, _telemetry
 from ._admin import Admin
 from ._batch import AsyncBatch, Batch
-from ._cells import Cell, Cells
+from ._connection import Nodes
 from ._consumer import Consumer
-from ._endpoints import File
+from ._endpoints import Endpoints, File
 from ._errors import VezError
 from ._handler import Handler
 from ._message import ABSENT, BATCH_TIMEOUT, NAME_BYTES_MAX, Headers, Message, MessageOptions, Published
 from ._middleware import Middleware
 from ._proto import admin_pb2, service_pb2, settings_pb2
+from ._publisher import Publisher
 from ._runners import Runner, Threads
 from ._settings import LimitSettings, QueueSettings, TenantSettings
 from ._status import FINAL, Status, name_of, status_of
@@ -35,8 +36,6 @@ if TYPE_CHECKING:
 
 CancelResult = Literal["CANCELLED", "RUNNING", "NOT_FOUND"]
 Handle = Union[Published, Batch, AsyncBatch]
-
-_T = TypeVar("_T")
 
 _LOG = logging.getLogger("vez")
 
@@ -66,10 +65,8 @@ class Client:
 
     Args:
         address: such as ``http://localhost:5555``, or ``https://node1:5555,node2:5555`` for some or all nodes of a
-            cluster; by default the environment variable ``VEZ_ADDR``, or ``http://localhost:5555``. For several
-            cells, name them: ``a=https://a1,a2;b=https://b1``, optionally with entries such as ``pin:acme=b`` and
-            ``consume:a``. See docs/operations/cells.md.
-        api_key: by default the environment variable ``VEZ_API_KEY``. If cells have different keys: ``a=KEY;b=KEY``.
+            cluster; by default the environment variable ``VEZ_ADDR``, or ``http://localhost:5555``.
+        api_key: by default the environment variable ``VEZ_API_KEY``.
         tls_ca: file with the CA certificates to trust, in PEM format; by default the environment variable
             ``VEZ_TLS_CA_CERT``, else ``SSL_CERT_FILE``, else gRPC's root certificates. An ``http://`` address
             ignores the variables.
@@ -110,19 +107,24 @@ class Client:
         self._worker_name = _arguments.text("worker_name", worker_name, bytes_max=NAME_BYTES_MAX)
         self._timeout = _arguments.seconds("timeout", timeout, least=0.001)
         self._shutdown_timeout = _arguments.seconds("shutdown_timeout", shutdown_timeout)
-        tls = (tls_ca, tls_cert, tls_key)
-        self._own_cells = Cells(address, api_key, tls, self._timeout, _arguments.boolean("idempotent", idempotent))
+        self._is_idempotent = _arguments.boolean("idempotent", idempotent)
+        self._endpoints = Endpoints(address, api_key, tls_ca, tls_cert, tls_key)
+        self._own_publisher = self._new_publisher()
         self._lock = threading.RLock()  # Reentrant, because a signal handler may call close().
         self._is_green = _process.is_green()
         self._consumers: list[Consumer] = []
         self._is_closing = False
 
+    def _new_publisher(self) -> Publisher:
+        return Publisher(Nodes(self._endpoints), self._timeout, self._is_idempotent)
+
     @property
-    def _cells(self) -> Cells:
+    def _publisher(self) -> Publisher:
+        """Is replaced once gevent has patched the process, because all locks must know greenlets."""
         if not self._is_green and _process.is_green():  # As with gunicorn --preload -k gevent.
             self._is_green, self._lock = True, threading.RLock()
-            self._own_cells.renew()
-        return self._own_cells
+            self._own_publisher = self._new_publisher()
+        return self._own_publisher
 
     def declare_queue(self, queue: str, **settings: Unpack[QueueSettings]) -> None:
         """Creates a queue and its dead-letter queue if they are missing, and declares the queue's `QueueSettings`.
@@ -164,14 +166,12 @@ class Client:
         It requires admin permission for the queue.
         """
         queue = _arguments.queue_name(queue)
-        parts = {cell: admin_pb2.DeclareSchedulesRequest(queue=queue) for cell in self._cells.all}
+        request = admin_pb2.DeclareSchedulesRequest(queue=queue)
         for index, (own_queue, message) in enumerate(encode_all(schedules)):
             if own_queue != queue or not message.HasField("repeat"):
                 raise ValueError(f"schedules[{index}] must be a message for queue {queue} with cron or every")
-            parts[self._cells.of(queue, message.tenant)].schedules.append(message)
-        self._declare_in_all(
-            lambda cell: self._call(cell, "VezAdmin/DeclareSchedules", parts[cell], admin_pb2.DeclareSchedulesResponse)
-        )
+            request.schedules.append(message)
+        self._call("VezAdmin/DeclareSchedules", request, admin_pb2.DeclareSchedulesResponse)
 
     @overload
     def publish(self, message: Message, /) -> Published: ...
@@ -203,8 +203,8 @@ class Client:
         outcome of each, or to publish more messages than fit into memory, use `send`.
         """
         self._before_waiting()
-        # Blocking would start a new timeout for each queue, but it is how a stalled cell fails fast.
-        outcomes = self._send(encode_all(messages), may_block=len(self._cells.all) > 1)
+        # Blocking would start a new timeout for each queue.
+        outcomes = self._send(encode_all(messages), may_block=False)
         for each in outcomes:
             each.exception()
         return [each.result() for each in outcomes]
@@ -229,7 +229,7 @@ class Client:
     ) -> Sequence[Future[Published]]:
         for _, message in messages:
             _message.add_headers(message, self._headers)
-        return _telemetry.trace_send(messages, partial(self._cells.send, messages, may_block=may_block))
+        return _telemetry.trace_send(messages, partial(self._publisher.send_all, messages, may_block=may_block))
 
     def outbox_row(self, message: Message) -> dict[str, Any]:
         """Like `Message.outbox_row`, but adds this client's `headers`. It does not connect."""
@@ -262,12 +262,9 @@ class Client:
         request = service_pb2.LookupRequest(queue=queue, unique_key=unique_key, tenant=tenant)
         left = _arguments.seconds("wait", wait)
         deadline = time.monotonic() + left
-        cell = self._cells.of(queue, tenant)
         while True:
             request.wait_ms = math.ceil(1000 * min(left, WAIT_SECONDS_MAX))
-            response = self._call(
-                cell, "VezService/Lookup", request, service_pb2.LookupResponse, wait=request.wait_ms / 1000
-            )
+            response = self._call("VezService/Lookup", request, service_pb2.LookupResponse, wait=request.wait_ms / 1000)
             status, left = status_of(response), deadline - time.monotonic()
             if status.state in FINAL or left <= 0:
                 return status
@@ -283,8 +280,7 @@ class Client:
         """
         queue, unique_key, tenant = _locate(target, unique_key, tenant)
         request = service_pb2.CancelRequest(queue=queue, unique_keys=[unique_key], tenant=tenant)
-        cell = self._cells.of(queue, tenant)
-        results = self._call(cell, "VezService/Cancel", request, service_pb2.CancelResponse).results
+        results = self._call("VezService/Cancel", request, service_pb2.CancelResponse).results
         return cast(CancelResult, name_of(service_pb2.CancelResult, next(iter(results), 0), "CANCEL_RESULT_"))
 
     def cancel_all(self, queue: str, tenant: str) -> int:
@@ -297,20 +293,13 @@ class Client:
         meanwhile are cancelled too. If the client's timeout expires, a cancellation that has begun continues.
         """
         request = service_pb2.CancelAllRequest(queue=_arguments.queue_name(queue), tenant=_required("tenant", tenant))
-
-        def cancel(cell: Cell) -> int:
-            response = self._call(
-                cell,
-                "VezService/CancelAll",
-                request,
-                service_pb2.CancelAllResponse,
-                lambda error: _errors.is_transient(error) or error.reason == "ALREADY_RUNNING",
-            )
-            return int(response.cancelled)
-
-        # The tenant "default" includes messages without a tenant, which are in the cell of their queue, job or batch.
-        calls = _in_parallel(self._cells.all if tenant == "default" else [self._cells.of(queue, tenant)], cancel)
-        return sum(each.result() for each in list(as_completed(calls)))
+        response = self._call(
+            "VezService/CancelAll",
+            request,
+            service_pb2.CancelAllResponse,
+            lambda error: _errors.is_transient(error) or error.reason == "ALREADY_RUNNING",
+        )
+        return int(response.cancelled)
 
     @property
     def admin(self) -> Admin[Any]:
@@ -320,10 +309,9 @@ class Client:
     def flush(self) -> None:
         """Waits until every message that was sent before this call has succeeded or failed."""
         self._before_waiting()
-        for cell in self._cells.all:
-            cell.publisher.flush()
+        self._publisher.flush()
 
-    def consume(self, queue: str, handler: Handler, *, concurrency: int | None = None) -> Consumer:
+    def consume(self, queue: str, handler: Handler, *, concurrency: int = 1) -> Consumer:
         """Calls a handler for each message of a queue, until the consumer is stopped. Returns at once.
 
         If the handler returns, the message is acked. If it raises an exception, this is a failed attempt: the broker
@@ -340,40 +328,38 @@ class Client:
                 thread, the attempt fails. If the message has ``keep``, any other value is stored as its result: at most
                 64 KiB of JSON. A result that cannot be stored makes the message a dead letter. To handle several
                 job types of this queue, pass a `route`.
-            concurrency: number of handlers that run in parallel, 1 to 1,000; by default 1. While jobs are short, the
-                consumer also prefetches about 10 ms of work.
-                With several cells, it is divided among them, and must be at least their number, which is the default.
+            concurrency: number of handlers that run in parallel, 1 to 1,000. While jobs are short, the consumer also
+                prefetches about 10 ms of work.
         """
         _handler.validate(handler, is_async=False)
         return self._consume(queue, handler, Threads, concurrency)
 
-    def _consume(
-        self, queue: str, handler: Handler, runner: Callable[[Handler], Runner], concurrency: int | None
-    ) -> Consumer:
+    def _consume(self, queue: str, handler: Handler, runner: Callable[[Handler], Runner], concurrency: int) -> Consumer:
         queue = _arguments.queue_name(queue)
         _route.check_queue(queue, handler)
         handler = _middleware.wrap(handler, self._middleware, self._headers)
-        if concurrency is not None:
-            concurrency = _arguments.integer("concurrency", concurrency, 1, _CONCURRENCY_MAX)
-        parts = [
-            Consumer(cell, queue, runner(handler), share, self._shutdown_timeout, self._worker_name)
-            for cell, share in self._cells.divide(concurrency)
-        ]
+        concurrency = _arguments.integer("concurrency", concurrency, 1, _CONCURRENCY_MAX)
+        consumer = Consumer(
+            self._publisher.nodes,
+            queue,
+            runner(handler),
+            concurrency,
+            self._timeout,
+            self._shutdown_timeout,
+            self._worker_name,
+        )
         _process.claim()
         with self._lock:
             if self._is_closing:
                 raise RuntimeError("The client is closed")
             self._consumers = [each for each in self._consumers if not each._ended.done() or _has_failed(each)]
-            for index, part in enumerate(parts):
-                part._parts = parts
-                try:
-                    part._start()
-                except RuntimeError:
-                    part.stop()
-                    del parts[index:]
-                    raise
-                self._consumers.append(part)
-        return parts[0]
+            try:
+                consumer._start()
+            except RuntimeError:
+                consumer.stop()
+                raise
+            self._consumers.append(consumer)
+        return consumer
 
     def run(self) -> None:
         """Waits for SIGTERM or Ctrl-C, then finishes the running jobs and closes the client.
@@ -397,7 +383,7 @@ class Client:
         if _process.is_forked():
             return
         self._stop()
-        if self._cells.is_in_callback or self._is_in_handler:
+        if self._publisher.is_in_callback or self._is_in_handler:
             threading.Thread(target=self.close, name="vez-close", daemon=True).start()
             return
         try:
@@ -406,11 +392,9 @@ class Client:
         except KeyboardInterrupt:
             self._stop(timeout=0)
             raise
-        for cell in self._cells.all:
-            cell.publisher.close()
-        for cell in self._cells.all:
-            cell.publisher.flush()
-            cell.nodes.close()
+        self._publisher.close()
+        self._publisher.flush()
+        self._publisher.nodes.close()
 
     def __enter__(self) -> Client:
         return self
@@ -425,27 +409,12 @@ class Client:
 
     def _declare(self, subject: str, target: settings_pb2.Target, settings: settings_pb2.Settings | None) -> None:
         request = settings_pb2.DeclareRequest(target=target, settings=settings)
-
-        def declare(cell: Cell) -> None:
-            hidden = ", ".join(self._call(cell, "VezAdmin/Declare", request, settings_pb2.SettingsView).hidden)
-            if hidden and settings is not None:
-                where = f"{subject} in cell {cell.name}" if cell.name else subject
-                _LOG.warning("%s: an operator has overridden %s, so the declared value does not apply.", where, hidden)
-
-        self._declare_in_all(declare)
-
-    def _declare_in_all(self, declare: Callable[[Cell], object]) -> None:
-        calls = zip(self._cells.all, _in_parallel(self._cells.all, declare))
-        if errors := {cell.name: error for cell, call in calls if (error := call.exception())}:
-            first = next(iter(errors.values()))
-            if not isinstance(first, VezError):
-                raise first
-            text = f"Not declared in cells {', '.join(errors)} (safe to retry): {first}"
-            raise VezError(first.code, text, first.reason, first.retry_after)
+        hidden = ", ".join(self._call("VezAdmin/Declare", request, settings_pb2.SettingsView).hidden)
+        if hidden and settings is not None:
+            _LOG.warning("%s: an operator has overridden %s, so the declared value does not apply.", subject, hidden)
 
     def _call(
         self,
-        cell: Cell,
         method: str,
         request: Any,
         response: Any,
@@ -453,10 +422,7 @@ class Client:
         wait: float = 0,
     ) -> Any:
         _process.claim()
-        try:
-            return cell.nodes.call(method, request, response, self._timeout + wait, should_repeat)
-        except VezError as error:
-            raise cell.publisher.in_cell(error) from error.__cause__
+        return self._publisher.nodes.call(method, request, response, self._timeout + wait, should_repeat)
 
     @property
     def _is_in_handler(self) -> bool:
@@ -464,7 +430,7 @@ class Client:
 
     def _before_waiting(self) -> None:
         _process.reject_fork()
-        if self._cells.is_in_callback:
+        if self._publisher.is_in_callback:
             raise RuntimeError("A future's callback cannot wait for messages, because it would deadlock. Use send().")
 
     def _stop(self, timeout: float | None = None) -> None:
@@ -544,15 +510,6 @@ def _locate(target: Handle | str, unique_key: str, tenant: str) -> tuple[str, st
         _arguments.text("unique_key", unique_key, bytes_max=NAME_BYTES_MAX),
         _arguments.text("tenant", tenant, bytes_max=NAME_BYTES_MAX),
     )
-
-
-def _in_parallel(cells: list[Cell], call: Callable[[Cell], _T]) -> list[Future[_T]]:
-    """Starts a call for each cell. A single call runs in the current thread, and raises its error at once."""
-    if len(cells) > 1:
-        return [_process.in_thread(partial(call, cell)) for cell in cells]
-    outcome: Future[_T] = Future()
-    outcome.set_result(call(cells[0]))
-    return [outcome]
 
 
 def _required(field: str, value: object) -> str:

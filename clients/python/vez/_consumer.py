@@ -18,8 +18,7 @@ from itertools import accumulate
 from typing import Any
 
 from . import _arguments, _errors, _process, _runners, _telemetry
-from ._cells import Cell
-from ._connection import REJECTED, Backoff, Stream
+from ._connection import REJECTED, Backoff, Nodes, Stream
 from ._handler import Outcome, label, log_fields, truncate
 from ._job import Job, Permanent, StopReason, StopSignal, job_of
 from ._prefetch import Prefetch
@@ -229,17 +228,22 @@ class Consumer:
     """
 
     def __init__(
-        self, cell: Cell, queue: str, runner: Runner, concurrency: int, shutdown_timeout: float, name: str
+        self,
+        nodes: Nodes,
+        queue: str,
+        runner: Runner,
+        concurrency: int,
+        timeout: float,
+        shutdown_timeout: float,
+        name: str,
     ) -> None:
         name = name or f"{socket.gethostname()}:{os.getpid()}"
         self._worker = service_pb2.WorkerInfo(name=name, concurrency=concurrency, client=_CLIENT)
-        self._cell = cell
-        self._nodes = cell.nodes
+        self._nodes = nodes
         self._queue = queue
-        self._subject = f"{queue} in cell {cell.name}" if cell.name else queue  # for the log
-        self._parts = [self]  # The consumers of the queue in all cells. Each of them stops and waits for all.
         self._runner = runner
         self._concurrency = concurrency
+        self._timeout = timeout
         self._shutdown_timeout = shutdown_timeout
         self._ended: Future[None] = Future()
         self._ended.set_running_or_notify_cancel()  # Now a task that waits for it cannot cancel it.
@@ -287,13 +291,9 @@ class Consumer:
         """
         seconds = self._shutdown_timeout if timeout is None else _arguments.seconds("timeout", timeout)
         if not _process.is_forked():
-            for each in self._parts:
-                each._stop_part(seconds)
-
-    def _stop_part(self, seconds: float) -> None:
-        with self._lock:
-            self._stop_at = min(self._stop_at, time.monotonic() + seconds)
-            self._news.notify_all()
+            with self._lock:
+                self._stop_at = min(self._stop_at, time.monotonic() + seconds)
+                self._news.notify_all()
 
     def wait(self) -> None:
         """Waits until the consumer has ended.
@@ -301,10 +301,7 @@ class Consumer:
         Raises VezError if the broker has rejected the subscription, for example because the API key was revoked.
         """
         self._before_waiting()
-        for each in self._parts:
-            each._join()
-        for each in self._parts:
-            each._ended.result()
+        self._ended.result()
 
     def _before_waiting(self) -> None:
         _process.reject_fork()
@@ -313,7 +310,7 @@ class Consumer:
 
     @property
     def _is_in_handler(self) -> bool:
-        return any(_runners.current.get() is each._runner for each in self._parts)
+        return _runners.current.get() is self._runner
 
     @property
     def _is_stopping(self) -> bool:
@@ -326,7 +323,7 @@ class Consumer:
         if not self._is_stopping:
             _LOG.warning(
                 "Queue %s: the worker is stopping because the program is exiting. Call run() to keep it running.",
-                self._subject,
+                self._queue,
             )
             self.stop()
 
@@ -378,7 +375,7 @@ class Consumer:
             _LOG.warning(
                 "Queue %s: the handler of message %s returned after the stop signal (%s), so the job counts as "
                 "done. To abort a job, raise an exception.",
-                self._subject,
+                self._queue,
                 attempt.label,
                 attempt.stop_reason,
             )
@@ -409,7 +406,7 @@ class Consumer:
                 logging.ERROR if error else logging.WARNING,
                 "Queue %s: the handler of message %s ignores the stop signal (%s) and may overlap with the next "
                 "delivery. Call job.check_stop() regularly.",
-                self._subject,
+                self._queue,
                 attempt.label,
                 attempt.stop_reason,
                 exc_info=error,
@@ -426,7 +423,7 @@ class Consumer:
         if attempt.is_pending and attempt.stop_reason == "lease_lost":
             _LOG.warning(
                 "Queue %s: skipped message %s because its lease could not be confirmed before the job started.",
-                self._subject,
+                self._queue,
                 attempt.label,
             )
         if outcome._done is not None and attempt.size > self._request_bytes_max:  # The broker would end the stream.
@@ -445,7 +442,7 @@ class Consumer:
         text = f"cannot publish the job's messages or store its result: {why}"
         error, fields = Permanent(text), attempt.log_fields
         _telemetry.report_error(error, fields)
-        _LOG.error("Queue %s: message %s failed: %s", self._subject, attempt.label, text, exc_info=error, extra=fields)
+        _LOG.error("Queue %s: message %s failed: %s", self._queue, attempt.label, text, exc_info=error, extra=fields)
         self._acked.pop(attempt.id, None)
         self._running.setdefault(attempt.id, attempt)
         attempt.times_sent = 0
@@ -590,7 +587,6 @@ class Consumer:
 
     def _deliver(self, delivery: service_pb2.Delivery) -> None:
         job = job_of(delivery, StopSignal())
-        job._effects.cell = None if delivery.message.tenant else self._cell
         attempt = _Attempt(delivery, job)
         before = self._running.get(attempt.id)
         if attempt.id in self._acked:
@@ -631,7 +627,7 @@ class Consumer:
             if attempt.verdict:
                 _LOG.warning(
                     "Queue %s: the verdict for message %s is invalid, so this is an ordinary failure: %s",
-                    self._subject,
+                    self._queue,
                     attempt.label,
                     error,
                 )
@@ -639,11 +635,11 @@ class Consumer:
                 self._settled.append(attempt)
                 return
             _LOG.warning(
-                "Queue %s: cannot settle message %s, so it may run again: %s", self._subject, attempt.label, error
+                "Queue %s: cannot settle message %s, so it may run again: %s", self._queue, attempt.label, error
             )
         elif status == service_pb2.SETTLE_STATUS_CANCELLED and attempt.publishes:
             _LOG.warning(
-                "Queue %s: job %s was cancelled, so its messages were not published.", self._subject, attempt.label
+                "Queue %s: job %s was cancelled, so its messages were not published.", self._queue, attempt.label
             )
         elif status in _REFUSED and (attempt.times_sent == 1 or attempt.expires_at <= time.monotonic()):
             self._lost(attempt)
@@ -665,7 +661,7 @@ class Consumer:
             _LOG.warning(
                 "Queue %s: lost the lease of message %s, so the job may run twice. If this process was paused, cut off "
                 "from the broker, or in a call that holds the GIL, raise the queue's visibility timeout.",
-                self._subject,
+                self._queue,
                 attempt.label,
             )
 
@@ -677,7 +673,7 @@ class Consumer:
             time.sleep(_LOOK_SECONDS)
             with self._lock:
                 self._stalled_seconds = self._stalled_seconds + _LOOK_SECONDS if self._unanswered or self._failed else 0
-                if self._stalled_seconds >= max(self._cell.publisher.timeout, _STALL_SECONDS_MIN):
+                if self._stalled_seconds >= max(self._timeout, _STALL_SECONDS_MIN):
                     self._reconnect(
                         f"the broker has not responded to acks or lease extensions for {self._stalled_seconds:.0f} s"
                     )
@@ -687,8 +683,8 @@ class Consumer:
                 self._failed, self._unreleased = [], []
                 if self._runner.has_ended:
                     if not self._is_stopping:
-                        _LOG.warning("Queue %s: the worker stopped because its event loop is closed.", self._subject)
-                    self._stop_part(0)
+                        _LOG.warning("Queue %s: the worker stopped because its event loop is closed.", self._queue)
+                    self.stop(0)
                 now = time.monotonic()
                 for each in self._busy():
                     self._watch(each, now)
@@ -699,7 +695,7 @@ class Consumer:
                 self._news.notify_all()
 
     def _reconnect(self, why: object) -> None:
-        _LOG.warning("Queue %s: reconnecting because %s", self._subject, why)
+        _LOG.warning("Queue %s: reconnecting because %s", self._queue, why)
         self._stalled_seconds = 0
         if self._stream:
             self._stream.cancel()
@@ -719,7 +715,7 @@ class Consumer:
             self._subscribe_until_over()
         except Exception as error:
             failure = error
-            _LOG.error("Queue %s: the worker stopped and will take no more jobs: %s", self._subject, error)
+            _LOG.error("Queue %s: the worker stopped and will take no more jobs: %s", self._queue, error)
             self.stop()
         with self._lock:
             self._leave_stream()
@@ -727,7 +723,7 @@ class Consumer:
             if unconfirmed := self._unconfirmed():
                 _LOG.warning(
                     "Queue %s: the broker did not confirm the outcome of these jobs, so they may run again: %s",
-                    self._subject,
+                    self._queue,
                     ", ".join(each.id for each in unconfirmed),
                 )
         self._end(failure)
@@ -758,12 +754,10 @@ class Consumer:
             if error.code != "NOT_FOUND":
                 self._nodes.leave(stream.node)
                 if backoff.has_peaked:
-                    _LOG.warning("Queue %s: cannot receive messages, retrying: %s", self._subject, error)
+                    _LOG.warning("Queue %s: cannot receive messages, retrying: %s", self._queue, error)
             elif remind_at <= time.monotonic():
                 remind_at = time.monotonic() + _REMIND_SECONDS
-                _LOG.warning(
-                    "Queue %s does not exist. The worker will start once the queue is declared.", self._subject
-                )
+                _LOG.warning("Queue %s does not exist. The worker will start once the queue is declared.", self._queue)
             time.sleep(delay)
 
     def _leave_stream(self) -> None:

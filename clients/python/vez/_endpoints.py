@@ -78,6 +78,11 @@ def is_loopback(host: str) -> bool:
 
 def _parse(field: str, addresses: str) -> tuple[list[tuple[str, int]], str | None]:
     """Returns the host and port of each node, and their scheme if an address has one."""
+    if "=" in addresses or ";" in addresses:
+        raise ValueError(
+            f"{field}: cells are no longer supported: list the nodes of one cluster, separated by commas, "
+            "and scale out with Raft groups"
+        )
     nodes = []
     schemes = set()
     for part in addresses.split(","):

@@ -10,15 +10,12 @@ from collections.abc import Mapping
 from dataclasses import dataclass
 from datetime import datetime, timedelta, timezone
 from functools import partial
-from typing import TYPE_CHECKING, Any, Callable, Literal
+from typing import Any, Callable, Literal
 
 from . import _arguments, _message
 from ._message import BATCH_TIMEOUT, Message
 from ._proto import service_pb2
 from ._status import Counts, counts_of, time_of
-
-if TYPE_CHECKING:
-    from ._cells import Cell
 
 # The broker's limits.
 _MESSAGES_MAX = 1_024
@@ -82,7 +79,6 @@ class Effects:
         self.keeps_result = keeps_result
         self.encode_result: Callable[[object], bytes] = partial(_message.to_json, "result")
         self.batch = batch  # The batch that the job belongs to.
-        self.cell: Cell | None = None  # Only if the job has no tenant, so that its messages may belong to other cells.
         self.messages: list[tuple[str, service_pb2.NewMessage]] = []
         self.open_batches = 0  # Results of Job.batch whose with block has not ended.
         self.has_ended = False
@@ -90,8 +86,6 @@ class Effects:
     def encode(self, message: Message) -> tuple[str, service_pb2.NewMessage]:
         queue, encoded = _message.encode(message)
         _message.add_headers(encoded, self.headers)
-        if self.cell and encoded.unique_key:
-            self.cell.check_stays(queue)
         return queue, encoded
 
     def add(self, queue: str, tenant: str, message: service_pb2.NewMessage, batch: service_pb2.BatchRef | None) -> None:

@@ -31,9 +31,6 @@ _BATCH_BYTES = 256 * 1024
 _UNANSWERED_BYTES = 32 * 1024 * 1024
 _MESSAGE_BYTES = 2 * 1024
 
-# With several cells, send() does not wait for room in a cell that has answered no message for this time.
-_SILENCE_SECONDS = 3
-
 # After this time without messages for a queue, its stream and its thread end.
 _IDLE_SECONDS = 10
 
@@ -136,20 +133,18 @@ class _Outgoing:
 
 
 class Publisher:
-    """Sends messages to any number of queues in one cell."""
+    """Sends messages to any number of queues."""
 
-    def __init__(self, nodes: Nodes, timeout: float, is_idempotent: bool, thread: threading.local, cell: str) -> None:
+    def __init__(self, nodes: Nodes, timeout: float, is_idempotent: bool) -> None:
         self.nodes = nodes
         self.timeout = timeout
         self.is_idempotent = is_idempotent
-        self._thread = thread  # Shared by the cells of a client.
-        self._cell = cell  # Its name if it is one of several, otherwise empty.
+        self._thread = threading.local()
         self.lock = threading.RLock()  # Reentrant, because a signal handler may call the client.
         self._progress = threading.Condition(self.lock)
         # All fields below are guarded by the lock.
         self.outboxes: dict[str, _Outbox] = {}
         self.is_closed = False
-        self.answered_at = 0.0  # When the cell last answered a message, or had none to answer.
         self._is_expiring = False
         self._next_stall_warning = time.monotonic()
         self._unanswered: set[_Outgoing] = set()
@@ -174,12 +169,6 @@ class Publisher:
         """
         _process.claim()
         with self.lock:
-            if self._cell:
-                if may_block and not self._await_room():
-                    return [self._stalled(queue) for _ in messages]
-                may_block = False
-                if not self._unanswered:
-                    self.answered_at = time.monotonic()
             if self.is_closed:
                 raise RuntimeError("The client is closed")
             if not self._is_expiring:
@@ -206,13 +195,13 @@ class Publisher:
                 )
         return [each.outcome for each in added]
 
-    def _await_room(self) -> bool:
-        """Returns False if the cell has stalled. Waiting for it would hold up the caller's messages for other cells."""
-        while self._unanswered_bytes > _UNANSWERED_BYTES and not self.is_in_callback:
-            if (left := self.answered_at + _SILENCE_SECONDS - time.monotonic()) <= 0:
-                return False
-            self._progress.wait(left)
-        return True
+    def send_all(self, messages: list[tuple[str, service_pb2.NewMessage]], *, may_block: bool) -> list[Outcome]:
+        """Like `send`, for messages to any queues. Returns the outcomes in the order of the messages."""
+        by_queue: dict[str, list[service_pb2.NewMessage]] = {}
+        for queue, message in messages:
+            by_queue.setdefault(queue, []).append(message)
+        outcomes = {queue: iter(self.send(queue, own, may_block=may_block)) for queue, own in by_queue.items()}
+        return [next(outcomes[queue]) for queue, _ in messages]
 
     def answer(self, answers: list[tuple[_Outgoing, Published | VezError]]) -> None:
         """Completes the futures of messages that have left their outbox. Runs their callbacks, so hold no lock."""
@@ -223,9 +212,9 @@ class Publisher:
                 if isinstance(result, Published):
                     outgoing.outcome.set_result(result)
                 elif outgoing.is_unknown and result.reason != OUTCOME_UNKNOWN:
-                    outgoing.outcome.set_exception(self.in_cell(_unknown(str(result))))
+                    outgoing.outcome.set_exception(_unknown(str(result)))
                 else:
-                    outgoing.outcome.set_exception(self.in_cell(result))
+                    outgoing.outcome.set_exception(result)
             except BaseException:  # A future catches only Exception, and SystemExit would end this thread.
                 _LOG.exception("A callback on a future returned by send() raised an exception")
         with self.lock:
@@ -254,18 +243,6 @@ class Publisher:
             self.is_closed = True
             for each in self.outboxes.values():
                 each.arrival.notify()
-
-    def in_cell(self, error: VezError) -> VezError:
-        """Returns the same error with the name of the cell, if the client has several."""
-        if not self._cell:
-            return error
-        return type(error)(error.code, f"Cell {self._cell}: {error}", error.reason, error.retry_after)
-
-    def _stalled(self, queue: str) -> Outcome:
-        outcome = Outcome(queue)
-        error = VezError("UNAVAILABLE", "not sent: the cell is not responding and its buffer is full")
-        outcome.set_exception(self.in_cell(error))
-        return outcome
 
     def _start(self, name: str, work: Callable[[], None]) -> None:
         def run() -> None:
@@ -439,8 +416,6 @@ class _Outbox:
                     del self.messages[each]
                     answers.append((each, result))
             answers += self._take_held_back(answers)
-            if answers:
-                self._publisher.answered_at = time.monotonic()
         self._publisher.answer(answers)
 
     def _take_held_back(

@@ -282,18 +282,10 @@ class Backend(BaseTaskBackend):
             except VezError as error:
                 if error.reason != "QUEUE_NOT_FOUND":
                     raise
-                self._declare_missing(queue)  # No worker has started yet.
+                self.declare(queue)  # No worker has started yet.
                 self.client._send_task(queue, message).result()
 
         return wait
-
-    def _declare_missing(self, queue: str) -> None:
-        try:
-            self.declare(queue)
-        except VezError as error:
-            if len(self.client._cells.all) == 1:
-                raise
-            _LOG.warning("Queue %s: %s", queue, error)  # The cell of this task may have the queue now.
 
     def get_result(self, result_id: str) -> TaskResult:
         """Returns the state of a task, without its arguments and with only its last error."""

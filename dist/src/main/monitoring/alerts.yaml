@@ -339,7 +339,7 @@ groups:
           severity: critical
         annotations:
           summary: No outbox relay is healthy
-          description: The relays are down, or cannot reach PostgreSQL or a cell. Committed jobs are waiting.
+          description: The relays are down, or cannot reach PostgreSQL or the broker. Committed jobs are waiting.
           runbook_url: docs/operations/alerts.md#vezoutboxdown
 
       - alert: VezOutboxDelayed

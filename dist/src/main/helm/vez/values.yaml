@@ -114,7 +114,7 @@ relay:
   # All keys are also files in /etc/vez-relay, for example for the URL's parameter sslrootcert.
   secret: ""
   replicas: 2
-  # This release by default. With cells, set the address of all cells, and run relays in one release only.
+  # The brokers to publish to; this release by default.
   address: ""
   # A Secret with the brokers' ca.crt, and with tls.crt and tls.key if they require client certificates.
   # Without it, the relay trusts ca.crt of tls.existingSecret, or public CAs if address is set.

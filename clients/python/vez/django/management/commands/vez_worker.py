@@ -5,7 +5,7 @@ from __future__ import annotations
 import time
 from argparse import ArgumentParser
 from functools import partial
-from typing import Any, Callable
+from typing import Any
 
 from django.core.exceptions import ImproperlyConfigured
 from django.core.management.base import BaseCommand, CommandError
@@ -62,34 +62,29 @@ class Command(BaseCommand):
         try:
             found.check_worker()
             self._client = found.client
-            pending: list[Callable[[], None]] = [
-                partial(self._declare_schedules, found.client, *each) for each in found.schedules(queues).items()
-            ]
+            schedules = found.schedules(queues)
             for queue in queues:
-                if len(found.client._cells.all) > 1:
-                    pending.append(partial(self._declare, found, queue))
-                else:
-                    self._declare(found, queue)
+                self._declare(found, queue)
             for queue in queues:
                 found.client.consume(queue, found.handle, concurrency=concurrency)
             self.stdout.write(f"Running the tasks of {', '.join(queues)}. Stop with Ctrl-C.")
-            self._run_while_declaring(found.client, pending)
+            self._run_while_declaring(found.client, schedules)
         except (ImproperlyConfigured, VezError, TypeError, ValueError) as error:
             raise CommandError(f"Vez: {error}") from None
 
-    def _run_while_declaring(self, client: Client, declarations: list[Callable[[], None]]) -> None:
-        """Neither a cell that is down nor a full queue may keep the worker from running tasks."""
+    def _run_while_declaring(self, client: Client, schedules: dict[str, list[Message]]) -> None:
+        """Declares the schedules in the background, so that a full queue cannot keep the worker from running tasks."""
         failures = []
 
-        def declare(declaration: Callable[[], None]) -> None:
+        def declare(queue: str) -> None:
             try:
-                declaration()
+                self._declare_schedules(client, queue, schedules[queue])
             except (VezError, TypeError, ValueError) as error:
                 failures.append(error)
                 client.close()
 
-        for each in declarations:
-            in_thread(partial(declare, each))
+        for queue in schedules:
+            in_thread(partial(declare, queue))
         client.run()
         if failures:
             raise failures[0]

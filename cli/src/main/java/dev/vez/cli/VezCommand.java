@@ -5,7 +5,6 @@ import dev.vez.cli.auth.AuthCommand;
 import dev.vez.cli.backup.BackupCommand;
 import dev.vez.cli.cert.CertCommand;
 import dev.vez.cli.cluster.ClusterCommand;
-import dev.vez.cli.cluster.PinsCommand;
 import dev.vez.cli.config.ConfigCommand;
 import dev.vez.cli.definitions.ExportCommand;
 import dev.vez.cli.definitions.ImportCommand;
@@ -98,7 +97,6 @@ public final class VezCommand implements Runnable {
           AuthCommand.class,
           ClusterCommand.class,
           GroupsCommand.class,
-          PinsCommand.class,
           CertCommand.class,
           PublishCommand.class,
           BatchCommand.class,

@@ -1308,6 +1308,19 @@ final class BrokerCommandsTest {
     assertThat(Invocation.of("queue", "list", "--addr", nodes + ",").code()).isEqualTo(2);
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"queue list", "relay --postgres postgres://relay@localhost/shop"})
+  void shouldRejectAnAddressOfCells(String command) {
+    Invocation run =
+        Invocation.in(Map.of("VEZ_ADDR", "a=a1:5555,a2:5555;b=b1:5555"), command.split(" ", -1));
+
+    assertThat(run.code()).isEqualTo(2);
+    assertThat(run.err())
+        .contains(
+            "cells are no longer supported: list the nodes of one cluster, separated by commas,"
+                + " and scale out with Raft groups");
+  }
+
   @Test
   void shouldEndWithACodeOfItsOwnWhenNoMessageArrives() {
     broker.deliveries.add(message("id-a", "a").build());

@@ -13,10 +13,7 @@ public final class InterceptedClients {
   /** Like {@link VezClient#of(List, ClientOptions)}, but all calls pass through the interceptor. */
   public static VezClient of(
       List<BrokerAddress> addresses, ClientOptions options, ClientInterceptor interceptor) {
-    Cells cells = Cells.of(addresses);
     return new VezClient(
-        cells,
-        name -> VezClient.channel(cells, name, options).intercept(interceptor).build(),
-        options);
+        VezClient.channel(addresses, options).intercept(interceptor).build(), options);
   }
 }

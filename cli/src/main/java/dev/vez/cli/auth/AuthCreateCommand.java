@@ -3,7 +3,6 @@ package dev.vez.cli.auth;
 import dev.vez.cli.support.BrokerCommand;
 import dev.vez.cli.support.BrokerSession;
 import dev.vez.cli.support.CommandFailure;
-import dev.vez.cli.support.Route;
 import dev.vez.cli.support.TerminalText;
 import dev.vez.protos.vez.v1.CreateApiKeyRequest;
 import dev.vez.protos.vez.v1.CreateApiKeyResponse;
@@ -72,11 +71,6 @@ final class AuthCreateCommand extends BrokerCommand {
     if (tenant != null && (superadmin || !Permissions.areOnlyProduce(parsed))) {
       throw usageError("--tenant: a tenant-bound API key can only have produce permissions");
     }
-  }
-
-  @Override
-  protected Route route() {
-    return tenant == null ? Route.Scope.CHOSEN : new Route.Home("", tenant);
   }
 
   @Override

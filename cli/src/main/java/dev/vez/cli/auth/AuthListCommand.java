@@ -3,7 +3,6 @@ package dev.vez.cli.auth;
 import dev.vez.cli.support.BrokerCommand;
 import dev.vez.cli.support.BrokerSession;
 import dev.vez.cli.support.Columns;
-import dev.vez.cli.support.Route;
 import dev.vez.cli.support.TerminalText;
 import dev.vez.protos.vez.v1.ApiKey;
 import dev.vez.protos.vez.v1.ListApiKeysRequest;
@@ -17,11 +16,6 @@ import picocli.CommandLine.Command;
     description = "Lists all API keys, oldest first.",
     footer = {"", "Example:", "  vez auth list"})
 final class AuthListCommand extends BrokerCommand {
-
-  @Override
-  protected Route route() {
-    return Route.Scope.ALL;
-  }
 
   @Override
   protected void run(BrokerSession session) {

@@ -4,7 +4,6 @@ import dev.vez.cli.support.BrokerSession;
 import dev.vez.cli.support.Columns;
 import dev.vez.cli.support.CommandFailure;
 import dev.vez.cli.support.Polling;
-import dev.vez.cli.support.Route;
 import dev.vez.domain.id.GroupId;
 import dev.vez.protos.vez.v1.ClusterGroup;
 import dev.vez.protos.vez.v1.ClusterNode;
@@ -57,11 +56,6 @@ final class ClusterStatusCommand extends ClusterSubcommand {
   @Override
   protected int connectSeconds() {
     return waitSeconds;
-  }
-
-  @Override
-  protected Route route() {
-    return Route.Scope.ALL;
   }
 
   @Override

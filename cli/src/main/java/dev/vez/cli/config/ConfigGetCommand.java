@@ -2,7 +2,6 @@ package dev.vez.cli.config;
 
 import dev.vez.cli.support.BrokerCommand;
 import dev.vez.cli.support.BrokerSession;
-import dev.vez.cli.support.Route;
 import dev.vez.cli.support.TerminalText;
 import dev.vez.protos.vez.v1.GetConfigRequest;
 import dev.vez.protos.vez.v1.GetConfigResponse;
@@ -19,11 +18,6 @@ final class ConfigGetCommand extends BrokerCommand {
 
   @Parameters(paramLabel = "KEY", description = "Key.")
   private String key = "";
-
-  @Override
-  protected Route route() {
-    return Route.Scope.ALL;
-  }
 
   @Override
   protected void run(BrokerSession session) {

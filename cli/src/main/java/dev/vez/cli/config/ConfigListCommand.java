@@ -3,7 +3,6 @@ package dev.vez.cli.config;
 import dev.vez.cli.support.BrokerCommand;
 import dev.vez.cli.support.BrokerSession;
 import dev.vez.cli.support.Columns;
-import dev.vez.cli.support.Route;
 import dev.vez.cli.support.TerminalText;
 import dev.vez.protos.vez.v1.ConfigEntry;
 import dev.vez.protos.vez.v1.ListConfigRequest;
@@ -24,11 +23,6 @@ final class ConfigListCommand extends BrokerCommand {
       paramLabel = "P",
       description = "List only keys with this prefix (default: all).")
   private String prefix = "";
-
-  @Override
-  protected Route route() {
-    return Route.Scope.ALL;
-  }
 
   @Override
   protected void run(BrokerSession session) {

@@ -2,7 +2,6 @@ package dev.vez.cli.config;
 
 import dev.vez.cli.support.BrokerCommand;
 import dev.vez.cli.support.BrokerSession;
-import dev.vez.cli.support.Route;
 import dev.vez.cli.support.TerminalText;
 import dev.vez.protos.vez.v1.SetConfigRequest;
 import dev.vez.protos.vez.v1.VezAdminGrpc;
@@ -42,11 +41,6 @@ final class ConfigSetCommand extends BrokerCommand {
       paramLabel = "VALUE",
       description = "Value, up to 1024 bytes; empty to remove the key.")
   private String value = "";
-
-  @Override
-  protected Route route() {
-    return Route.Scope.ALL;
-  }
 
   @Override
   protected void run(BrokerSession session) {

@@ -6,7 +6,6 @@ import dev.vez.cli.support.BrokerSession;
 import dev.vez.cli.support.CommandFailure;
 import dev.vez.cli.support.Confirmation;
 import dev.vez.cli.support.OutputFormat;
-import dev.vez.cli.support.Route;
 import dev.vez.cli.support.TerminalText;
 import dev.vez.domain.catalogue.NameOwners;
 import dev.vez.domain.config.NamePatterns;
@@ -81,14 +80,7 @@ public final class ImportCommand extends BrokerCommand {
   }
 
   @Override
-  protected Route route() {
-    return Route.Scope.ALL;
-  }
-
-  @Override
   protected void run(BrokerSession session) {
-    changes.clear(); // Each cell has its own differences.
-    remaining.clear();
     BrokerState present = BrokerState.read(session);
     // First, because a queue cannot change its group.
     wanted.groups().forEach((name, patterns) -> compareGroup(session, present, name, patterns));

@@ -3,7 +3,6 @@ package dev.vez.cli.group;
 import dev.vez.cli.support.BrokerCommand;
 import dev.vez.cli.support.BrokerSession;
 import dev.vez.cli.support.Columns;
-import dev.vez.cli.support.Route;
 import dev.vez.cli.support.TerminalText;
 import dev.vez.protos.vez.v1.GroupInfo;
 import dev.vez.protos.vez.v1.ListGroupsResponse;
@@ -16,11 +15,6 @@ import picocli.CommandLine.Command;
         "Lists the groups other than \"default\", with their leaders, nodes and patterns.",
     footer = {"", "Example: vez group list"})
 final class GroupListCommand extends BrokerCommand {
-
-  @Override
-  protected Route route() {
-    return Route.Scope.ALL;
-  }
 
   @Override
   protected void run(BrokerSession session) {

@@ -9,7 +9,6 @@ import dev.vez.cli.support.CommandFailure;
 import dev.vez.cli.support.Confirmation;
 import dev.vez.cli.support.DurationConverter;
 import dev.vez.cli.support.Polling;
-import dev.vez.cli.support.Route;
 import dev.vez.cli.support.TerminalText;
 import dev.vez.client.VezException;
 import dev.vez.protos.vez.v1.BatchAction;
@@ -109,11 +108,6 @@ public final class BatchCommand {
     String text = "";
 
     BatchRef batch = BatchRef.getDefaultInstance();
-
-    @Override
-    protected Route route() {
-      return new Route.Home(batch.getQueue(), tenant);
-    }
 
     @Override
     protected final void run(BrokerSession session) {
@@ -219,11 +213,6 @@ public final class BatchCommand {
         converter = DurationConverter.class,
         description = "Dead-letter the follow-up if the batch takes longer (default: 7d).")
     private Duration timeout = Duration.ofDays(7);
-
-    @Override
-    protected Route route() {
-      return new Route.Home(queue, tenant);
-    }
 
     @Override
     protected void check() {

@@ -3,7 +3,6 @@ package dev.vez.cli.queue;
 import dev.vez.cli.support.BrokerCommand;
 import dev.vez.cli.support.BrokerSession;
 import dev.vez.cli.support.Confirmation;
-import dev.vez.cli.support.Route;
 import dev.vez.cli.support.TerminalText;
 import dev.vez.protos.vez.v1.CancelAllRequest;
 import dev.vez.protos.vez.v1.CancelAllResponse;
@@ -72,11 +71,6 @@ public final class CancelCommand extends BrokerCommand {
 
   private String whose() {
     return "tenant \"%s\" in queue \"%s\"".formatted(TerminalText.of(tenant), queue);
-  }
-
-  @Override
-  protected Route route() {
-    return all ? Route.filteredBy(tenant) : new Route.Home(queue, tenant);
   }
 
   @Override

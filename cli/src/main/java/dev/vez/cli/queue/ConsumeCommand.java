@@ -6,7 +6,6 @@ import dev.vez.cli.support.BrokerSession;
 import dev.vez.cli.support.CommandFailure;
 import dev.vez.cli.support.DurationConverter;
 import dev.vez.cli.support.Polling;
-import dev.vez.cli.support.Route;
 import dev.vez.protos.vez.v1.Delivery;
 import dev.vez.protos.vez.v1.Failure;
 import dev.vez.protos.vez.v1.Nack;
@@ -19,12 +18,9 @@ import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
@@ -60,9 +56,6 @@ public final class ConsumeCommand extends BrokerCommand {
   /** Short, because Ctrl-C takes effect between calls. */
   private static final int WAIT_MILLIS = 1_000;
 
-  /** Shorter with several cells, which are polled in turn. */
-  private static final int CELL_WAIT_MILLIS = 50;
-
   /** How long Ctrl-C waits for the last acks and releases. */
   private static final int STOP_SECONDS = 5;
 
@@ -90,8 +83,7 @@ public final class ConsumeCommand extends BrokerCommand {
       description =
           "Exit with code "
               + NOTHING_ARRIVED
-              + " if no message arrives for this long, such as 10s (default: never)."
-              + " If a cell was skipped or is down, fail with its error instead.")
+              + " if no message arrives for this long, such as 10s (default: never).")
   private @Nullable Duration timeout;
 
   @ArgGroup private Settlement settlement = new Settlement();
@@ -100,10 +92,7 @@ public final class ConsumeCommand extends BrokerCommand {
   private @Nullable String error;
 
   /** Leases to release at the end, which does not count as an attempt. */
-  private final Map<BrokerSession, List<ByteString>> unsettled = new HashMap<>();
-
-  /** Cells whose last call has failed. */
-  private final Map<BrokerSession, CommandFailure> down = new HashMap<>();
+  private final List<ByteString> unsettled = new ArrayList<>();
 
   private volatile boolean isStopping;
   private long idleSinceNanos;
@@ -135,17 +124,7 @@ public final class ConsumeCommand extends BrokerCommand {
   }
 
   @Override
-  protected Route route() {
-    return Route.Scope.CONSUMED;
-  }
-
-  @Override
   protected void run(BrokerSession session) {
-    runTogether(List.of(session), List.of());
-  }
-
-  @Override
-  protected void runTogether(List<BrokerSession> sessions, List<CommandFailure> unreachable) {
     CompletableFuture<Boolean> ended = new CompletableFuture<>();
     Thread onInterrupt =
         new Thread(
@@ -156,60 +135,33 @@ public final class ConsumeCommand extends BrokerCommand {
             "interrupted");
     Runtime.getRuntime().addShutdownHook(onInterrupt);
     try {
-      consume(sessions, unreachable);
+      consume(session);
     } finally {
-      unsettled.forEach(this::release);
+      release(session, unsettled);
       ended.complete(true);
       removeHook(onInterrupt);
     }
   }
 
-  private void consume(List<BrokerSession> sessions, List<CommandFailure> unreachable) {
+  private void consume(BrokerSession session) {
     long left = count == null ? Long.MAX_VALUE : count;
     idleSinceNanos = System.nanoTime();
-    int waitMillis = sessions.size() == 1 ? WAIT_MILLIS : CELL_WAIT_MILLIS;
-    for (int turn = 0; left > 0 && !isStopping; turn = (turn + 1) % sessions.size()) {
-      BrokerSession session = sessions.get(turn);
+    while (left > 0 && !isStopping) {
       ReceiveRequest request =
           ReceiveRequest.newBuilder()
               .setQueue(queue)
               .setMaxMessages((int) Math.min(left, RECEIVE_MAX))
-              .setWaitMs(Math.clamp(millisUntilTimeout(), 0, waitMillis))
+              .setWaitMs(Math.clamp(millisUntilTimeout(), 0, WAIT_MILLIS))
               .setClientTimeMs(System.currentTimeMillis())
               .build();
       List<Delivery> deliveries =
-          sessions.size() == 1
-              ? callPatiently(session, VezServiceGrpc.getReceiveMethod(), request)
-                  .getDeliveriesList()
-              : receiveIfUp(session, request);
+          callPatiently(session, VezServiceGrpc.getReceiveMethod(), request).getDeliveriesList();
       if (!deliveries.isEmpty()) {
         left -= printAndSettle(session, deliveries);
-      } else if (timeout != null && turn == sessions.size() - 1 && millisUntilTimeout() <= 0) {
-        // A cell that is down may have messages, so the queue must not appear to be empty.
-        String idle = "no message arrived within " + DurationConverter.text(timeout);
-        throw Stream.concat(unreachable.stream(), down.values().stream())
-            .findFirst()
-            .orElse(new CommandFailure(idle, NOTHING_ARRIVED));
-      } else if (down.size() == sessions.size()) {
-        Polling.pause();
+      } else if (timeout != null && millisUntilTimeout() <= 0) {
+        throw new CommandFailure(
+            "no message arrived within " + DurationConverter.text(timeout), NOTHING_ARRIVED);
       }
-    }
-  }
-
-  /** A cell that has failed must not hold up the other cells. */
-  private List<Delivery> receiveIfUp(BrokerSession session, ReceiveRequest request) {
-    try {
-      var response = session.call(VezServiceGrpc.getReceiveMethod(), request);
-      down.remove(session);
-      return response.getDeliveriesList();
-    } catch (CommandFailure failure) {
-      if (!BrokerSession.isTemporary(failure)) {
-        throw failure;
-      }
-      if (down.put(session, failure) == null) {
-        note("Warning: " + failure.getMessage() + "; reconnecting");
-      }
-      return List.of();
     }
   }
 
@@ -221,7 +173,6 @@ public final class ConsumeCommand extends BrokerCommand {
 
   /** Returns the number of messages that were printed. */
   private int printAndSettle(BrokerSession session, List<Delivery> deliveries) {
-    List<ByteString> toRelease = unsettled.computeIfAbsent(session, _ -> new ArrayList<>());
     List<Delivery> printed = new ArrayList<>();
     int skipped = 0;
     for (Delivery delivery : deliveries) {
@@ -237,9 +188,9 @@ public final class ConsumeCommand extends BrokerCommand {
       if (out().checkError()) {
         // The output pipe was closed, as in "vez consume q | head".
         isStopping = true;
-        toRelease.add(delivery.getLeaseId());
+        unsettled.add(delivery.getLeaseId());
       } else if (settlement.none) {
-        toRelease.add(delivery.getLeaseId());
+        unsettled.add(delivery.getLeaseId());
       } else {
         printed.add(delivery);
       }

@@ -3,7 +3,6 @@ package dev.vez.cli.queue;
 import dev.vez.cli.support.BrokerCommand;
 import dev.vez.cli.support.BrokerSession;
 import dev.vez.cli.support.Columns;
-import dev.vez.cli.support.Route;
 import dev.vez.cli.support.TerminalText;
 import dev.vez.protos.vez.v1.ExplainRequest;
 import dev.vez.protos.vez.v1.ExplainResponse;
@@ -62,11 +61,6 @@ public final class ExplainCommand extends BrokerCommand {
     if (lane != null && (lane.isEmpty() || tenant == null)) {
       throw usageError("--lane requires a lane name and a TENANT");
     }
-  }
-
-  @Override
-  protected Route route() {
-    return Route.filteredBy(tenant);
   }
 
   @Override

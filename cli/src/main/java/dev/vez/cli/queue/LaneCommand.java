@@ -4,7 +4,6 @@ import dev.vez.cli.support.BrokerCommand;
 import dev.vez.cli.support.BrokerOptions;
 import dev.vez.cli.support.BrokerSession;
 import dev.vez.cli.support.CommandFailure;
-import dev.vez.cli.support.Route;
 import dev.vez.protos.vez.v1.MessageRequest;
 import dev.vez.protos.vez.v1.MessageState;
 import dev.vez.protos.vez.v1.PeekMessagesRequest;
@@ -45,11 +44,6 @@ public final class LaneCommand {
         paramLabel = "LANE",
         description = "Name of the lane; omit it for a tenant without lanes.")
     private String lane = "";
-
-    @Override
-    protected Route route() {
-      return Route.filteredBy(tenant) instanceof Route.Home home ? home : Route.Scope.FIRST_SUCCESS;
-    }
 
     @Override
     protected void run(BrokerSession session) {

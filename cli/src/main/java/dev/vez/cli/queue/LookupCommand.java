@@ -4,7 +4,6 @@ import com.google.protobuf.ByteString;
 import dev.vez.cli.support.BrokerCommand;
 import dev.vez.cli.support.BrokerSession;
 import dev.vez.cli.support.DurationConverter;
-import dev.vez.cli.support.Route;
 import dev.vez.cli.support.TerminalText;
 import dev.vez.ports.api.Lookup;
 import dev.vez.protos.vez.v1.JobState;
@@ -66,11 +65,6 @@ public final class LookupCommand extends BrokerCommand {
       converter = DurationConverter.class,
       description = "Wait up to this long for the message to finish, such as 1m.")
   private Duration wait = Duration.ZERO;
-
-  @Override
-  protected Route route() {
-    return new Route.Home(queue, tenant);
-  }
 
   @Override
   protected void run(BrokerSession session) {

@@ -5,7 +5,6 @@ import dev.vez.cli.support.BrokerOptions;
 import dev.vez.cli.support.BrokerSession;
 import dev.vez.cli.support.CommandFailure;
 import dev.vez.cli.support.Confirmation;
-import dev.vez.cli.support.Route;
 import dev.vez.protos.vez.v1.MessageRequest;
 import dev.vez.protos.vez.v1.MessageResponse;
 import dev.vez.protos.vez.v1.MessageState;
@@ -57,11 +56,6 @@ public final class MessageCommand {
         paramLabel = "TENANT",
         description = "Search only this tenant's messages; faster in a deep queue.")
     private @Nullable String tenant;
-
-    @Override
-    protected Route route() {
-      return Route.Scope.FIRST_SUCCESS;
-    }
 
     /** Searches the states with few messages first. */
     final String findPlace(BrokerSession session) {

@@ -1,7 +1,6 @@
 package dev.vez.cli.queue;
 
 import dev.vez.cli.support.BaseCommand;
-import dev.vez.cli.support.Route;
 import java.util.Optional;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -30,10 +29,6 @@ final class MessageFilter {
     if (lane != null && (lane.isEmpty() || tenant == null)) {
       throw command.usageError("--lane requires a lane name and --tenant");
     }
-  }
-
-  Route route() {
-    return Route.filteredBy(tenant);
   }
 
   /** Passes the given options to the setters of a request. */

@@ -5,7 +5,6 @@ import dev.vez.cli.support.BrokerCommand;
 import dev.vez.cli.support.BrokerSession;
 import dev.vez.cli.support.DurationConverter;
 import dev.vez.cli.support.FileReadFailure;
-import dev.vez.cli.support.Route;
 import dev.vez.cli.support.TerminalText;
 import dev.vez.client.Message;
 import dev.vez.client.OnConflict;
@@ -311,11 +310,6 @@ public final class PublishCommand extends BrokerCommand {
       throw usageError(
           "--at must be a time such as 2026-12-24T09:00 or 2026-12-24T09:00:00Z, but is " + text);
     }
-  }
-
-  @Override
-  protected Route route() {
-    return new Route.Home(queue, tenant == null ? "" : tenant);
   }
 
   @Override

@@ -3,7 +3,6 @@ package dev.vez.cli.queue;
 import dev.vez.cli.support.BrokerCommand;
 import dev.vez.cli.support.BrokerSession;
 import dev.vez.cli.support.Confirmation;
-import dev.vez.cli.support.Route;
 import dev.vez.domain.catalogue.Catalogue;
 import dev.vez.protos.vez.v1.DeleteQueueRequest;
 import dev.vez.protos.vez.v1.VezAdminGrpc;
@@ -32,11 +31,6 @@ final class QueueDeleteCommand extends BrokerCommand {
                 .formatted(name)
             : "Delete queue \"%s\", its dead-letter queue and all their messages, including scheduled and running ones?"
                 .formatted(name));
-  }
-
-  @Override
-  protected Route route() {
-    return Route.Scope.ALL;
   }
 
   @Override

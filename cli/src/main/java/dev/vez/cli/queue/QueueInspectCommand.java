@@ -5,7 +5,6 @@ import dev.vez.cli.support.BrokerCommand;
 import dev.vez.cli.support.BrokerSession;
 import dev.vez.cli.support.Columns;
 import dev.vez.cli.support.OutputFormat;
-import dev.vez.cli.support.Route;
 import dev.vez.cli.support.TerminalText;
 import dev.vez.protos.vez.v1.ExplainRequest;
 import dev.vez.protos.vez.v1.ExplainResponse;
@@ -29,11 +28,6 @@ final class QueueInspectCommand extends BrokerCommand {
 
   @Parameters(paramLabel = "QUEUE", description = "Name of the queue.")
   private String name = "";
-
-  @Override
-  protected Route route() {
-    return Route.Scope.ALL;
-  }
 
   @Override
   protected void run(BrokerSession session) {

@@ -3,7 +3,6 @@ package dev.vez.cli.queue;
 import dev.vez.cli.support.BrokerCommand;
 import dev.vez.cli.support.BrokerSession;
 import dev.vez.cli.support.Columns;
-import dev.vez.cli.support.Route;
 import dev.vez.domain.id.GroupId;
 import dev.vez.protos.vez.v1.ListQueuesRequest;
 import dev.vez.protos.vez.v1.ListQueuesResponse;
@@ -19,11 +18,6 @@ import picocli.CommandLine.Command;
     description = "Lists all queues, including dead-letter queues.",
     footer = {"", "Example:", "  vez queue list --output json"})
 final class QueueListCommand extends BrokerCommand {
-
-  @Override
-  protected Route route() {
-    return Route.Scope.ALL;
-  }
 
   @Override
   protected void run(BrokerSession session) {

@@ -3,7 +3,6 @@ package dev.vez.cli.queue;
 import dev.vez.cli.support.BrokerCommand;
 import dev.vez.cli.support.BrokerSession;
 import dev.vez.cli.support.OutputFormat;
-import dev.vez.cli.support.Route;
 import dev.vez.cli.support.TerminalText;
 import dev.vez.domain.catalogue.Catalogue;
 import dev.vez.protos.vez.v1.Message;
@@ -100,11 +99,6 @@ final class QueuePeekCommand extends BrokerCommand {
     if (limit < 0) {
       throw usageError("--limit must not be negative");
     }
-  }
-
-  @Override
-  protected Route route() {
-    return Route.filteredBy(tenant);
   }
 
   @Override

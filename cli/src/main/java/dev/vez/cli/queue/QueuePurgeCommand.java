@@ -4,7 +4,6 @@ import dev.vez.cli.support.BrokerCommand;
 import dev.vez.cli.support.BrokerSession;
 import dev.vez.cli.support.Confirmation;
 import dev.vez.cli.support.DurationConverter;
-import dev.vez.cli.support.Route;
 import dev.vez.protos.vez.v1.PurgeMessagesRequest;
 import dev.vez.protos.vez.v1.PurgeMessagesResponse;
 import dev.vez.protos.vez.v1.VezAdminGrpc;
@@ -56,11 +55,6 @@ final class QueuePurgeCommand extends BrokerCommand {
                 queue,
                 filter.describe(),
                 olderThan.isZero() ? ", including those that are scheduled or retrying" : ""));
-  }
-
-  @Override
-  protected Route route() {
-    return filter.route();
   }
 
   @Override

@@ -2,7 +2,6 @@ package dev.vez.cli.queue;
 
 import dev.vez.cli.support.BrokerCommand;
 import dev.vez.cli.support.BrokerSession;
-import dev.vez.cli.support.Route;
 import dev.vez.protos.vez.v1.RedriveRequest;
 import dev.vez.protos.vez.v1.RedriveResponse;
 import dev.vez.protos.vez.v1.VezAdminGrpc;
@@ -64,12 +63,6 @@ public final class RedriveCommand extends BrokerCommand {
         throw usageError(option + " cannot be combined with --dry-run");
       }
     }
-  }
-
-  @Override
-  protected Route route() {
-    Route route = filter.route();
-    return count > 0 && route == Route.Scope.ALL ? Route.Scope.CHOSEN : route;
   }
 
   @Override

@@ -2,7 +2,6 @@ package dev.vez.cli.queue;
 
 import dev.vez.cli.support.BrokerCommand;
 import dev.vez.cli.support.BrokerSession;
-import dev.vez.cli.support.Route;
 import dev.vez.protos.vez.v1.RetryMessagesRequest;
 import dev.vez.protos.vez.v1.VezAdminGrpc;
 import picocli.CommandLine.Command;
@@ -32,11 +31,6 @@ public final class RetryCommand extends BrokerCommand {
   @Override
   protected void check() {
     filter.check(this);
-  }
-
-  @Override
-  protected Route route() {
-    return filter.route();
   }
 
   @Override

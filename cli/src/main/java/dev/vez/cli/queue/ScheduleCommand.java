@@ -5,7 +5,6 @@ import dev.vez.cli.support.BrokerOptions;
 import dev.vez.cli.support.BrokerSession;
 import dev.vez.cli.support.Columns;
 import dev.vez.cli.support.OutputFormat;
-import dev.vez.cli.support.Route;
 import dev.vez.cli.support.TerminalText;
 import dev.vez.protos.vez.v1.ChangeScheduleRequest;
 import dev.vez.protos.vez.v1.MessageState;
@@ -53,11 +52,6 @@ public final class ScheduleCommand {
     private @Nullable String tenant;
 
     @Override
-    protected Route route() {
-      return Route.filteredBy(tenant);
-    }
-
-    @Override
     protected void run(BrokerSession session) {
       PeekMessagesRequest.Builder request =
           PeekMessagesRequest.newBuilder()
@@ -96,11 +90,6 @@ public final class ScheduleCommand {
         paramLabel = "TENANT",
         description = "Tenant the schedule was published for.")
     private String tenant = "";
-
-    @Override
-    protected Route route() {
-      return new Route.Home(queue, tenant);
-    }
 
     final void apply(BrokerSession session, ScheduleAction action, String done) {
       ChangeScheduleRequest request =

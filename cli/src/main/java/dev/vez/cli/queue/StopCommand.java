@@ -2,7 +2,6 @@ package dev.vez.cli.queue;
 
 import dev.vez.cli.support.BrokerCommand;
 import dev.vez.cli.support.BrokerSession;
-import dev.vez.cli.support.Route;
 import dev.vez.cli.support.TerminalText;
 import dev.vez.protos.vez.v1.StopJobRequest;
 import dev.vez.protos.vez.v1.VezAdminGrpc;
@@ -33,11 +32,6 @@ public final class StopCommand extends BrokerCommand {
 
   @Option(names = "--drop", description = "Delete the message instead of retrying it.")
   private boolean drop;
-
-  @Override
-  protected Route route() {
-    return Route.Scope.FIRST_SUCCESS;
-  }
 
   @Override
   protected void run(BrokerSession session) {

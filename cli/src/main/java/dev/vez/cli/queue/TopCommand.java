@@ -6,7 +6,6 @@ import dev.vez.cli.support.BrokerCommand;
 import dev.vez.cli.support.BrokerSession;
 import dev.vez.cli.support.Columns;
 import dev.vez.cli.support.CommandFailure;
-import dev.vez.cli.support.Route;
 import dev.vez.cli.support.TerminalText;
 import dev.vez.protos.vez.v1.ExplainRequest;
 import dev.vez.protos.vez.v1.ExplainResponse;
@@ -59,11 +58,6 @@ public final class TopCommand extends BrokerCommand {
 
   @Option(names = "--once", description = "Print the current state and exit.")
   private boolean once;
-
-  @Override
-  protected Route route() {
-    return once ? Route.Scope.ALL : Route.Scope.CHOSEN;
-  }
 
   @Override
   protected void run(BrokerSession session) {

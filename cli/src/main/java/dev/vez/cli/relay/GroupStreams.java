@@ -16,7 +16,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Gatherers;
 
 /**
- * The streams to one cell: one for each Raft group. A group whose stream fails is paused, so that
+ * The streams to the broker: one for each Raft group. A group whose stream fails is paused, so that
  * the rows of other groups are still published. Other failures throw {@link
  * StatusRuntimeException}. Not thread-safe.
  */

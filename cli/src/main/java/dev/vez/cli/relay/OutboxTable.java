@@ -71,8 +71,9 @@ final class OutboxTable implements AutoCloseable {
       SET LOCAL jit = off
       """;
 
+  /** The form with two keys cannot collide with the single-key locks of an application. */
   private static final String LOCK =
-      "SELECT pg_try_advisory_xact_lock('vez_outbox'::regclass::oid::int, ?)";
+      "SELECT pg_try_advisory_xact_lock('vez_outbox'::regclass::oid::int, 0)";
 
   /** A loose index scan: one lookup for each flow, however many rows it has. */
   private static final String HEADS =
@@ -153,10 +154,10 @@ final class OutboxTable implements AutoCloseable {
     commit();
   }
 
-  /** Begins a transaction. Returns false if another relay is serving the cell right now. */
-  boolean begin(String cell) throws SQLException {
+  /** Begins a transaction. Returns false if another relay is running a round right now. */
+  boolean begin() throws SQLException {
     execute(BEGIN);
-    return query(row -> row.getBoolean(1), LOCK, cell.hashCode()).getFirst();
+    return query(row -> row.getBoolean(1), LOCK).getFirst();
   }
 
   /** Returns the heads of up to {@code count} flows in index order, starting at {@code from}. */

@@ -12,13 +12,7 @@ import io.grpc.Channel;
 import java.io.IOException;
 import java.sql.SQLException;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.ExecutorCompletionService;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
+import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.event.Level;
 import picocli.CommandLine.Command;
@@ -72,10 +66,8 @@ public final class RelayCommand extends BaseCommand {
       description = "text or json (default: text).")
   private LogFormat logFormat = LogFormat.TEXT;
 
-  private final CountDownLatch stop = new CountDownLatch(1);
-
   @Override
-  public Integer call() throws IOException, InterruptedException, ExecutionException {
+  public Integer call() throws IOException, InterruptedException {
     if (printSchema) {
       out().print(OutboxTable.schema());
       return 0;
@@ -91,14 +83,17 @@ public final class RelayCommand extends BaseCommand {
     VezClient client;
     try {
       database = database();
-      client = BrokerOptions.of(spec()).clientOfAllCells();
+      client = BrokerOptions.of(spec()).lazyClient();
     } catch (IllegalArgumentException invalid) {
       throw usageError(String.valueOf(invalid.getMessage()));
     }
     try (client) {
       verify(database);
       Logs.start(Level.INFO, logFormat);
-      relay(database, client, address);
+      Relay relay = new Relay(database, client.unwrap(Channel.class), pollInterval);
+      try (StatusServer _ = address == null ? null : new StatusServer(address, database, relay)) {
+        runUntilSignal(relay);
+      }
     }
     return 0;
   }
@@ -122,47 +117,19 @@ public final class RelayCommand extends BaseCommand {
     }
   }
 
-  private void relay(Database database, VezClient client, @Nullable HostAndPort address)
-      throws InterruptedException, ExecutionException {
-    List<VezClient> connections = new ArrayList<>();
-    List<CellRelay> relays = new ArrayList<>();
-    for (String cell : client.cells().names()) {
-      connections.add(client.forCell(cell));
-      Channel channel = connections.getLast().unwrap(Channel.class);
-      relays.add(new CellRelay(database, client.cells(), cell, channel, pollInterval, stop));
-    }
-    try (StatusServer _ = address == null ? null : new StatusServer(address, database, relays)) {
-      runAll(relays);
-    } finally {
-      connections.forEach(VezClient::close);
-    }
-  }
-
-  /**
-   * Runs until a signal or an unexpected error. Rounds finish first, so that no row is in doubt.
-   */
-  private void runAll(List<CellRelay> relays) throws InterruptedException, ExecutionException {
-    ExecutorService threads =
-        Executors.newThreadPerTaskExecutor(Thread.ofPlatform().name("relay-", 1).factory());
+  /** Runs until a signal. The current round finishes first, so that no row is in doubt. */
+  private static void runUntilSignal(Relay relay) throws InterruptedException {
+    CompletableFuture<Void> ended = new CompletableFuture<>();
     Runnable finish =
         () -> {
-          stop.countDown();
-          threads.close();
+          relay.stop();
+          ended.join();
         };
     Runtime.getRuntime().addShutdownHook(new Thread(finish, "stop"));
-    var ended = new ExecutorCompletionService<CellRelay>(threads);
     try {
-      for (CellRelay relay : relays) {
-        var _ =
-            ended.submit(
-                () -> {
-                  relay.run();
-                  return relay;
-                });
-      }
-      ended.take().get();
+      relay.run();
     } finally {
-      finish.run();
+      ended.complete(null);
     }
   }
 }

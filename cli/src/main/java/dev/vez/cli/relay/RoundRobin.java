@@ -17,16 +17,8 @@ final class RoundRobin {
   /** A request holds at most 1,024 messages. */
   private static final int ROWS_MAX = 1_000;
 
-  private final Predicate<Flow> isOwn;
   private Flow next = Flow.FIRST;
   private int rows = ROWS_MAX;
-
-  /**
-   * @param isOwn whether a flow belongs to this cell
-   */
-  RoundRobin(Predicate<Flow> isOwn) {
-    this.isOwn = isOwn;
-  }
 
   /** Locks and returns the next rows. They fit into {@code bytesMax}, unless there is only one. */
   List<Row> take(OutboxTable table, int bytesMax, Predicate<String> isQueuePaused)
@@ -43,7 +35,7 @@ final class RoundRobin {
         next = head.flow();
         break;
       }
-      if (head.isDue() && isOwn.test(head.flow()) && !isQueuePaused.test(head.flow().queue())) {
+      if (head.isDue() && !isQueuePaused.test(head.flow().queue())) {
         chosen.add(head);
         spareBytes -= size(head);
       }

@@ -8,7 +8,6 @@ import dev.vez.app.config.HostAndPort;
 import dev.vez.cli.support.CommandFailure;
 import java.io.IOException;
 import java.sql.SQLException;
-import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -18,13 +17,13 @@ final class StatusServer implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(StatusServer.class);
 
   private final Database database;
-  private final List<CellRelay> relays;
+  private final Relay relay;
   private final HttpServer server;
 
   /** Starts listening. */
-  StatusServer(HostAndPort address, Database database, List<CellRelay> relays) {
+  StatusServer(HostAndPort address, Database database, Relay relay) {
     this.database = database;
-    this.relays = relays;
+    this.relay = relay;
     System.setProperty("jdk.httpserver.maxConnections", "100");
     System.setProperty("sun.net.httpserver.maxReqTime", "10");
     try {
@@ -40,12 +39,8 @@ final class StatusServer implements AutoCloseable {
     server.start();
   }
 
-  private boolean isHealthy() {
-    return relays.stream().allMatch(CellRelay::isHealthy);
-  }
-
   private void health(HttpExchange exchange) throws IOException {
-    if (isHealthy()) {
+    if (relay.isHealthy()) {
       respond(exchange, 200, "application/json", "{\"status\":\"SERVING\"}\n");
     } else {
       respond(exchange, 503, "application/json", "{\"status\":\"NOT_SERVING\"}\n");
@@ -54,10 +49,14 @@ final class StatusServer implements AutoCloseable {
 
   /** Synchronized, so that scrapes use at most one database connection. */
   private synchronized String metrics() {
-    long published = relays.stream().mapToLong(CellRelay::published).sum();
     String page =
-        metric("healthy", "gauge", "Whether PostgreSQL and all cells respond", isHealthy() ? 1 : 0)
-            + metric("published_total", "counter", "Rows published by this relay", published);
+        metric(
+                "healthy",
+                "gauge",
+                "Whether PostgreSQL and the broker respond",
+                relay.isHealthy() ? 1 : 0)
+            + metric(
+                "published_total", "counter", "Rows published by this relay", relay.published());
     try (OutboxTable table = new OutboxTable(database)) {
       OutboxTable.Backlog backlog = table.backlog();
       return page

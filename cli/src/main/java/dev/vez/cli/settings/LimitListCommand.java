@@ -3,7 +3,6 @@ package dev.vez.cli.settings;
 import dev.vez.cli.support.BrokerCommand;
 import dev.vez.cli.support.BrokerSession;
 import dev.vez.cli.support.Columns;
-import dev.vez.cli.support.Route;
 import dev.vez.domain.config.Target.Kind;
 import dev.vez.protos.vez.v1.ListSettingsRequest;
 import dev.vez.protos.vez.v1.ListSettingsResponse;
@@ -23,11 +22,6 @@ import picocli.CommandLine.Command;
     description = "Lists the shared limits, with their effective settings and available tokens.",
     footer = {"", "Example:", "  vez limit list"})
 final class LimitListCommand extends BrokerCommand {
-
-  @Override
-  protected Route route() {
-    return Route.Scope.ALL;
-  }
 
   @Override
   protected void run(BrokerSession session) {

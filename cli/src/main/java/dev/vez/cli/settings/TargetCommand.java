@@ -3,7 +3,6 @@ package dev.vez.cli.settings;
 import dev.vez.cli.support.BrokerCommand;
 import dev.vez.cli.support.BrokerSession;
 import dev.vez.cli.support.DurationConverter;
-import dev.vez.cli.support.Route;
 import dev.vez.cli.support.TerminalText;
 import dev.vez.domain.config.Setting;
 import dev.vez.domain.config.Target.Kind;
@@ -71,11 +70,6 @@ public abstract class TargetCommand extends BrokerCommand {
     return Arrays.stream(lines)
         .map(line -> line.replace("TARGET", noun).replace("EXAMPLE", example))
         .toArray(String[]::new);
-  }
-
-  @Override
-  protected Route route() {
-    return lane() == null ? Route.Scope.ALL : Route.filteredBy(parameter(1));
   }
 
   /** Adds the options that derive from the table of settings; none by default. */

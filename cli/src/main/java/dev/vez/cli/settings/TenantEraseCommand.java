@@ -5,7 +5,6 @@ import dev.vez.cli.support.BrokerSession;
 import dev.vez.cli.support.CommandFailure;
 import dev.vez.cli.support.Confirmation;
 import dev.vez.cli.support.Polling;
-import dev.vez.cli.support.Route;
 import dev.vez.cli.support.TerminalText;
 import dev.vez.protos.vez.v1.EraseTenantRequest;
 import dev.vez.protos.vez.v1.EraseTenantResponse;
@@ -38,12 +37,6 @@ final class TenantEraseCommand extends BrokerCommand {
     confirmation.require(
         "Erase all data of tenant \"%s\" in all queues, and revoke its API keys? This cannot be undone."
             .formatted(TerminalText.of(tenant)));
-  }
-
-  /** Scripts and changes of the cells leave data of a tenant outside its own cell. */
-  @Override
-  protected Route route() {
-    return Route.Scope.ALL;
   }
 
   @Override

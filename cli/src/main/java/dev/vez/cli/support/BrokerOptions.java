@@ -2,7 +2,6 @@ package dev.vez.cli.support;
 
 import dev.vez.app.config.HostAndPort;
 import dev.vez.client.BrokerAddress;
-import dev.vez.client.Cells;
 import dev.vez.client.ClientOptions;
 import dev.vez.client.TlsOptions;
 import dev.vez.client.VezClient;
@@ -55,7 +54,6 @@ public final class BrokerOptions {
   private final Map<String, String> environment;
   private final Map<String, String> given = new HashMap<>();
   private OutputFormat format = OutputFormat.TABLE;
-  private @Nullable String cell;
   private @Nullable Duration requestTimeout;
 
   /**
@@ -85,7 +83,7 @@ public final class BrokerOptions {
       description =
           "Comma-separated addresses of one or more nodes (default: "
               + DEFAULT_ADDRESS
-              + ", or the variable VEZ_ADDR). For cells: 'a=URL;b=URL'.")
+              + ", or the variable VEZ_ADDR).")
   void setAddresses(@Nullable String value) {
     set(ADDRESS, value);
   }
@@ -167,17 +165,8 @@ public final class BrokerOptions {
   }
 
   @Option(
-      names = "--cell",
-      order = LAST + 9,
-      paramLabel = "NAME",
-      description = "Use only this cell of the address, regardless of the tenant.")
-  void setCell(@Nullable String value) {
-    cell = value == null ? cell : value;
-  }
-
-  @Option(
       names = "--request-timeout",
-      order = LAST + 10,
+      order = LAST + 9,
       paramLabel = "DURATION",
       converter = DurationConverter.class,
       description = "How long to wait for the connection and for each answer (default: 30s).")
@@ -188,11 +177,6 @@ public final class BrokerOptions {
   /** For how long calls are repeated after temporary failures. Short by default: a user waits. */
   Duration retryTimeout() {
     return Objects.requireNonNullElse(requestTimeout, RETRY_TIMEOUT);
-  }
-
-  /** The cell that the user has chosen; null for none. */
-  @Nullable String cell() {
-    return cell;
   }
 
   Map<String, String> environment() {
@@ -221,11 +205,7 @@ public final class BrokerOptions {
     if (requestTimeout != null) {
       throw new IllegalArgumentException("A context cannot store --request-timeout");
     }
-    if (cell != null) {
-      throw new IllegalArgumentException(
-          "A context cannot store --cell, because it covers all cells");
-    }
-    cells().names().forEach(this::addresses);
+    var _ = addresses();
     var _ = client();
     Map<String, String> options = new HashMap<>(given);
     for (String option : List.of(CA, CERTIFICATE, KEY, API_KEY_FILE)) {
@@ -235,23 +215,14 @@ public final class BrokerOptions {
   }
 
   /**
-   * The cells of the address.
+   * Addresses of the nodes.
    *
-   * @throws IllegalArgumentException if the address is invalid
+   * @throws IllegalArgumentException if an address is invalid
    */
-  Cells cells() {
-    return Cells.parse(withDefaults().getOrDefault(ADDRESS, DEFAULT_ADDRESS));
-  }
-
-  /**
-   * Addresses of the nodes of a cell.
-   *
-   * @throws IllegalArgumentException if an address is invalid, or no cell has this name
-   */
-  List<BrokerAddress> addresses(String name) {
+  List<BrokerAddress> addresses() {
     Map<String, String> options = withDefaults();
     String text = options.getOrDefault(ADDRESS, DEFAULT_ADDRESS);
-    List<BrokerAddress> parsed = cells().nodes(name);
+    List<BrokerAddress> parsed = BrokerAddress.parseAll(text);
     if (parsed.stream().anyMatch(each -> ONLY_DIGITS.matcher(each.host()).matches())) {
       // A port without a host parses as a host name, but is certainly a mistake.
       throw new IllegalArgumentException("The address must be http://HOST:PORT, but is " + text);
@@ -281,16 +252,12 @@ public final class BrokerOptions {
   }
 
   /**
-   * Creates a client that connects lazily, for a command that routes each tenant to its cell.
+   * Creates a client that connects lazily, for a command that outlasts outages of the broker.
    *
    * @throws IllegalArgumentException if an option is invalid
    */
-  public VezClient clientOfAllCells() {
-    if (cell != null) {
-      throw new IllegalArgumentException("This command always serves all cells; remove --cell");
-    }
-    cells().names().forEach(this::addresses);
-    return VezClient.of(cells(), client());
+  public VezClient lazyClient() {
+    return VezClient.of(addresses(), client());
   }
 
   private static String apiKey(Map<String, String> options) {
@@ -319,9 +286,9 @@ public final class BrokerOptions {
   }
 
   /** Whether an API key would be sent to another machine without TLS. */
-  boolean exposesApiKey(String name, ClientOptions client) {
+  boolean exposesApiKey(ClientOptions client) {
     return !client.apiKey().isEmpty()
-        && addresses(name).stream()
+        && addresses().stream()
             .anyMatch(
                 each -> !each.secure() && !new HostAndPort(each.host(), each.port()).isLoopback());
   }
@@ -357,7 +324,7 @@ public final class BrokerOptions {
     }
     options.putAll(given);
     boolean isPlain =
-        options.getOrDefault(ADDRESS, "").matches("(?s)(.*=)?\\s*http://.*")
+        options.getOrDefault(ADDRESS, "").strip().startsWith("http://")
             && !options.getOrDefault(ADDRESS, "").contains("https://")
             && options.keySet().stream().noneMatch(option -> option.startsWith("tls"));
     if (isPlain || given.containsKey(CA)) {

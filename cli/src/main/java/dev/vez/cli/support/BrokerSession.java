@@ -55,11 +55,8 @@ public final class BrokerSession implements AutoCloseable {
   private final VezClient client;
   private final Duration timeout;
   private final Duration retryTimeout;
-  private final String cell;
 
-  private BrokerSession(
-      String cell, String place, BrokerOptions options, VezClient client, Duration timeout) {
-    this.cell = cell;
+  private BrokerSession(String place, BrokerOptions options, VezClient client, Duration timeout) {
     this.retryTimeout = options.retryTimeout();
     this.timeout = timeout;
     this.context = options.context();
@@ -74,13 +71,12 @@ public final class BrokerSession implements AutoCloseable {
    *     cannot be read
    * @throws IllegalArgumentException if an option is invalid
    */
-  static BrokerSession open(BrokerOptions options, String cell, ClientOptions client) {
+  static BrokerSession open(BrokerOptions options, ClientOptions client) {
     // Hide the log output of gRPC: this class reports the errors.
     Logger.getLogger("").setLevel(Level.OFF);
-    List<BrokerAddress> addresses = options.addresses(cell);
+    List<BrokerAddress> addresses = options.addresses();
     BrokerSession session =
         new BrokerSession(
-            cell,
             addresses.stream().map(BrokerAddress::toString).collect(Collectors.joining(",")),
             options,
             client(addresses, client),
@@ -194,11 +190,6 @@ public final class BrokerSession implements AutoCloseable {
   /** For how long calls are repeated after temporary failures. */
   public Duration retryTimeout() {
     return retryTimeout;
-  }
-
-  /** The name of the cell; empty if the address names no cells. */
-  public String cell() {
-    return cell;
   }
 
   /** The address of the broker, or the addresses of several nodes, for display. */

@@ -1,13 +1,11 @@
 package dev.vez.client;
 
-import com.google.protobuf.MessageOrBuilder;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.ClientCall;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
-import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -16,10 +14,10 @@ import org.jspecify.annotations.Nullable;
  */
 final class AdminChannel extends Channel {
 
-  private final Function<String, Cell> cellOfTenant;
+  private final Calls calls;
 
-  AdminChannel(Function<String, Cell> cellOfTenant) {
-    this.cellOfTenant = cellOfTenant;
+  AdminChannel(Calls calls) {
+    this.calls = calls;
   }
 
   @Override
@@ -39,13 +37,9 @@ final class AdminChannel extends Channel {
 
       @Override
       public void sendMessage(Q request) {
-        Calls calls =
-            cellOfTenant
-                .apply(tenantOf((MessageOrBuilder) request))
-                .calls()
-                .until(options.getDeadline());
+        Calls timed = calls.until(options.getDeadline());
         listener.onMessage(
-            method.isSafe() ? calls.repeatable(method, request) : calls.once(method, request));
+            method.isSafe() ? timed.repeatable(method, request) : timed.once(method, request));
         listener.onClose(Status.OK, new Metadata());
       }
 
@@ -58,10 +52,5 @@ final class AdminChannel extends Channel {
       @Override
       public void cancel(@Nullable String message, @Nullable Throwable cause) {}
     };
-  }
-
-  private static String tenantOf(MessageOrBuilder request) {
-    var field = request.getDescriptorForType().findFieldByName("tenant");
-    return field == null ? "" : (String) request.getField(field);
   }
 }

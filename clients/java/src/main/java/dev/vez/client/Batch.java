@@ -15,8 +15,7 @@ public interface Batch {
    *
    * @throws VezException if an earlier member was not accepted
    * @throws IllegalArgumentException if the message is invalid or has another tenant or an
-   *     idempotency key, or if it has a unique key and no tenant, and its queue belongs to another
-   *     cell
+   *     idempotency key
    * @throws IllegalStateException if the batch is not open any more
    */
   void publish(Message member);

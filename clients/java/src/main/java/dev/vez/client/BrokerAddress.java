@@ -38,6 +38,7 @@ public record BrokerAddress(String host, int port, boolean secure) {
    * @throws IllegalArgumentException if the text has any other form
    */
   public static BrokerAddress parse(String text) {
+    rejectCells(text);
     try {
       URI uri = new URI(text.contains("://") ? text : "http://" + text);
       boolean secure = "https".equals(uri.getScheme());
@@ -65,6 +66,7 @@ public record BrokerAddress(String host, int port, boolean secure) {
    * @throws IllegalArgumentException if the text has any other form
    */
   public static List<BrokerAddress> parseAll(String text) {
+    rejectCells(text);
     List<BrokerAddress> addresses = new ArrayList<>();
     boolean isSecure = false;
     for (String part : text.split(",", -1)) {
@@ -74,6 +76,16 @@ public record BrokerAddress(String host, int port, boolean secure) {
       addresses.add(isLikeLast ? address.secured() : address);
     }
     return addresses;
+  }
+
+  private static void rejectCells(String text) {
+    if (text.contains("=") || text.contains(";")) {
+      throw new IllegalArgumentException(
+          "Invalid address \""
+              + text
+              + "\"; cells are no longer supported: list the nodes of one cluster, separated by"
+              + " commas, and scale out with Raft groups");
+    }
   }
 
   /** Returns the same address with TLS. */

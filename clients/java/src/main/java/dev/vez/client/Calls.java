@@ -14,28 +14,23 @@ import org.jspecify.annotations.Nullable;
 final class Calls {
 
   private final ManagedChannel channel;
-  private final String cell;
   private final long timeoutNanos;
 
-  /**
-   * @param cell name for errors if the client has several cells, otherwise empty
-   */
-  Calls(ManagedChannel channel, String cell, Duration timeout) {
+  Calls(ManagedChannel channel, Duration timeout) {
     this.channel = channel;
-    this.cell = cell;
     this.timeoutNanos = Arguments.nanos(timeout);
   }
 
   /** Returns calls with a longer timeout, for a broker that waits before it answers. */
   Calls waiting(Duration wait) {
-    return new Calls(channel, cell, wait.plusNanos(timeoutNanos));
+    return new Calls(channel, wait.plusNanos(timeoutNanos));
   }
 
   /** Returns calls that end at a deadline, if there is one. */
   Calls until(@Nullable Deadline deadline) {
     return deadline == null
         ? this
-        : new Calls(channel, cell, Duration.ofNanos(deadline.timeRemaining(TimeUnit.NANOSECONDS)));
+        : new Calls(channel, Duration.ofNanos(deadline.timeRemaining(TimeUnit.NANOSECONDS)));
   }
 
   /** Makes a call that may be executed twice. */
@@ -74,7 +69,7 @@ final class Calls {
         return ClientCalls.blockingUnaryCall(
             channel, method, isRepeatable ? options : options.withWaitForReady(), request);
       } catch (StatusRuntimeException e) {
-        VezException failure = Failures.inCell(cell, VezException.of(e));
+        VezException failure = VezException.of(e);
         long pause = backoff.next();
         if (isPurge && failure.reason().equals("ALREADY_RUNNING")) {
           deadline = System.nanoTime() + pause + timeoutNanos;

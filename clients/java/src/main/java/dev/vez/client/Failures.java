@@ -139,15 +139,7 @@ final class Failures {
         last);
   }
 
-  /** Returns the failure of a message that does not fit into the buffer of an unresponsive cell. */
-  static VezException stalled(Channel channel) {
-    String text =
-        "not sent: the cell at %s is not responding and its buffer is full"
-            .formatted(channel.authority());
-    return of(Status.Code.UNAVAILABLE, text, "", null);
-  }
-
-  /** The same for an unresponsive Raft group. */
+  /** Returns the failure of a message that does not fit into the buffer of a stalled group. */
   static VezException groupStalled(@Nullable VezException last) {
     return of(
         Status.Code.UNAVAILABLE,
@@ -155,21 +147,6 @@ final class Failures {
             + (last == null ? "" : ": " + last.getMessage()),
         "",
         last);
-  }
-
-  /** Returns the same failure with the name of its cell, unless that is empty. */
-  static VezException inCell(String cell, VezException failure) {
-    return cell.isEmpty() ? failure : prefixed("Cell " + cell + ": ", failure);
-  }
-
-  /** Returns the same failure with a prefix in its message. */
-  static VezException prefixed(String text, VezException failure) {
-    return create(
-        Status.Code.valueOf(failure.code().name()),
-        text + failure.getMessage(),
-        failure.reason(),
-        failure.retryAfter(),
-        failure);
   }
 
   /**

@@ -11,7 +11,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -39,9 +38,6 @@ public final class Job {
   private volatile Map<String, Long> used = Map.of();
 
   private volatile @Nullable StopReason stopReason;
-
-  /** Checks the messages that the ack publishes. */
-  private volatile Consumer<Message> placement = next -> {};
 
   private volatile Instrumentation instrumentation = Instrumentation.DEFAULT;
   private volatile boolean hasKnownType;
@@ -188,17 +184,16 @@ public final class Job {
    * job is a member of a batch, the message joins that batch, unless it is a schedule. If the
    * broker rejects it, for example because its unique key is held, the job becomes a dead letter.
    *
-   * @throws IllegalArgumentException if the message has another tenant or an idempotency key, or if
-   *     it has a unique key and no tenant, and its queue belongs to another cell
+   * @throws IllegalArgumentException if the message has another tenant or an idempotency key
    * @throws IllegalStateException if the job already has 1,024 messages, or its handler has ended
    */
   public void then(Message next) {
-    effects.add(List.of(placed(next, ownBatch())));
+    effects.add(List.of(added(next, ownBatch())));
   }
 
   /** Like {@link #then}, but the job's batch does not wait for the message. */
   public void thenOutsideBatch(Message next) {
-    effects.add(List.of(placed(next, null)));
+    effects.add(List.of(added(next, null)));
   }
 
   /** Like {@link #batch(Message, Duration, Batch.Members)} with {@link Batch#TIMEOUT}. */
@@ -214,7 +209,6 @@ public final class Job {
   public <E extends Exception> void batch(
       Message followUp, Duration timeout, Batch.Members<E> members) throws E {
     Effects.Added first = added(followUp.followUp(timeout), ownBatch());
-    placement.accept(followUp);
     BatchRef opened =
         BatchRef.newBuilder()
             .setQueue(followUp.queue())
@@ -222,7 +216,7 @@ public final class Job {
             .build();
     Effects collected = new Effects(false, delivery.getProgress(), codec);
     try {
-      members.publishTo(member -> collected.add(List.of(placed(member, opened))));
+      members.publishTo(member -> collected.add(List.of(added(member, opened))));
     } finally {
       collected.end();
     }
@@ -233,19 +227,6 @@ public final class Job {
 
   private @Nullable BatchRef ownBatch() {
     return delivery.hasBatch() ? delivery.getBatch() : null;
-  }
-
-  /** Notes the cell that has delivered the job, in which its ack publishes. */
-  void placeIn(Cells cells, String cell) {
-    if (message.getTenant().isEmpty()) {
-      placement = next -> cells.checkStay(cell, next);
-    }
-  }
-
-  private Effects.Added placed(Message next, @Nullable BatchRef batch) {
-    Effects.Added added = added(next, batch);
-    placement.accept(next);
-    return added;
   }
 
   private Effects.Added added(Message next, @Nullable BatchRef batch) {

@@ -465,10 +465,6 @@ public final class Message {
         fields.toBuilder().setUniqueKey(key).setBatchTimeoutMs(secondOrMore("timeout", timeout)));
   }
 
-  boolean hasKey() {
-    return !fields.getUniqueKey().isEmpty() || !fields.getIdempotencyKey().isEmpty();
-  }
-
   /**
    * Adds the headers that the message lacks. A schedule gets none, because it outlives their
    * context.

@@ -21,7 +21,6 @@ final class OpenBatch implements Batch {
   private record Member(CompletableFuture<Published> answer, int bytes) {}
 
   private final VezClient client;
-  private final Cell cell;
   private final JsonCodec codec;
   private final String tenant;
   private final BatchRef reference;
@@ -36,7 +35,6 @@ final class OpenBatch implements Batch {
 
   private OpenBatch(VezClient client, JsonCodec codec, Published followUp) {
     this.client = client;
-    this.cell = client.cellOf(followUp.queue(), followUp.tenant());
     this.codec = codec;
     this.tenant = followUp.tenant();
     this.reference =
@@ -87,12 +85,8 @@ final class OpenBatch implements Batch {
             .within(tenant, codec)
             .setBatch(reference)
             .build();
-    if (tenant.isEmpty()) {
-      client.cells().checkStay(cell.name(), member);
-    }
     if (!isSkipped) {
-      var answer =
-          client.builtIn().part(cell.name()).send(Message.encoded(member.queue(), encoded));
+      var answer = client.builtIn().sender().send(Message.encoded(member.queue(), encoded));
       unanswered.add(new Member(answer.toCompletableFuture(), encoded.getSerializedSize()));
       unansweredBytes += encoded.getSerializedSize();
     }
@@ -133,7 +127,7 @@ final class OpenBatch implements Batch {
     if (!isSkipped) {
       var close =
           CloseBatchRequest.newBuilder().setBatch(reference).setTenant(tenant).setCancel(cancels);
-      var unused = cell.calls().repeatable(VezServiceGrpc.getCloseBatchMethod(), close.build());
+      var unused = client.calls().repeatable(VezServiceGrpc.getCloseBatchMethod(), close.build());
     }
   }
 

@@ -1,11 +1,8 @@
 package dev.vez.client;
 
-import java.util.Collection;
-import java.util.HashMap;
+import io.grpc.ManagedChannel;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
@@ -29,10 +26,9 @@ import java.util.concurrent.CompletionStage;
  *
  * <p>If the stream breaks, the producer opens a new one.
  *
- * <p>With several {@link Cells}, each cell has its own stream and its own limit on unanswered
- * messages. If a cell has reached this limit and has accepted nothing for 3 seconds, its messages
- * fail at once with {@code UNAVAILABLE}, so that they do not hold up messages for other cells. The
- * same holds for the Raft groups of a broker.
+ * <p>Each Raft group has its own stream and its own limit on unanswered messages. If a group has
+ * reached this limit and has accepted nothing for 3 seconds, its messages fail at once with {@code
+ * UNAVAILABLE}, so that they do not hold up messages for other groups.
  *
  * <p>A message that the broker cannot accept does not affect other messages. The broker states its
  * size limit ({@code server.max_message_bytes}) when the stream opens, and the producer does not
@@ -45,48 +41,33 @@ import java.util.concurrent.CompletionStage;
  */
 public final class Producer implements Publisher, AutoCloseable {
 
-  private final Cells cells;
   private final JsonCodec codec;
   private final Instrumentation instrumentation;
   private final Warnings warnings;
-  private final Map<String, CellProducer> parts = new HashMap<>();
+  private final MessageSender sender;
 
   Producer(
-      Cells cells,
-      Collection<Cell> connections,
-      ProducerOptions options,
-      ClientOptions client,
-      Warnings warnings) {
-    this.cells = cells;
+      ManagedChannel channel, ProducerOptions options, ClientOptions client, Warnings warnings) {
     this.codec = client.json();
     this.instrumentation = client.instrumentation();
     this.warnings = warnings;
-    for (Cell cell : connections) {
-      parts.put(
-          cell.name(),
-          new CellProducer(
-              cell.channel(), cell.name(), connections.size() > 1, options, codec, warnings));
-    }
+    this.sender = new MessageSender(channel, options, codec, warnings);
   }
 
   @Override
   public CompletionStage<Published> send(Message message) {
     return instrumentation
-        .send(List.of(Objects.requireNonNull(message, "message")), this::route)
+        .send(List.of(Objects.requireNonNull(message, "message")), sender::send)
         .get(0);
   }
 
-  private CompletionStage<Published> route(Message message) {
-    return part(cells.cellOf(message.queue(), message.tenantName())).send(message);
-  }
-
-  CellProducer part(String cell) {
-    return Objects.requireNonNull(parts.get(cell));
+  MessageSender sender() {
+    return sender;
   }
 
   @Override
   public List<Published> publishAll(List<Message> messages) {
-    return Published.awaitAll(instrumentation.send(Message.checked(messages, codec), this::route));
+    return Published.awaitAll(instrumentation.send(Message.checked(messages, codec), sender::send));
   }
 
   /**
@@ -95,9 +76,7 @@ public final class Producer implements Publisher, AutoCloseable {
    * a continuation, because it runs on the thread that delivers the answers.
    */
   public void flush() {
-    if (parts.values().stream().noneMatch(CellProducer::isInContinuation)) {
-      parts.values().forEach(CellProducer::flush);
-    }
+    sender.flush();
   }
 
   /**
@@ -106,21 +85,8 @@ public final class Producer implements Publisher, AutoCloseable {
    */
   @Override
   public void close() {
-    parts.values().forEach(CellProducer::close);
+    sender.close();
     flush();
     warnings.flush();
-  }
-
-  /** See {@link CellProducer#drain}. */
-  void drain() throws InterruptedException {
-    for (CellProducer part : parts.values()) {
-      part.drain();
-    }
-  }
-
-  /** Completes when the producer is closed and all its messages are answered. */
-  CompletionStage<Void> ended() {
-    return CompletableFuture.allOf(
-        parts.values().stream().map(CellProducer::ended).toArray(CompletableFuture<?>[]::new));
   }
 }

@@ -58,7 +58,7 @@ final class PublishStream extends ClientCall.Listener<PublishResponse> {
   private static final Set<Status.Code> FINAL =
       Set.of(Status.Code.UNAUTHENTICATED, Status.Code.PERMISSION_DENIED, Status.Code.UNIMPLEMENTED);
 
-  private final CellProducer producer;
+  private final MessageSender producer;
   private final QueueGroups.Group group;
   private final ManagedChannel channel;
   private final ClientCall<PublishRequest, PublishResponse> call;
@@ -76,7 +76,7 @@ final class PublishStream extends ClientCall.Listener<PublishResponse> {
   /** Whether a queue has changed its group, so that the stream may belong to the wrong one. */
   private boolean isMisrouted;
 
-  PublishStream(CellProducer producer, QueueGroups.Group group, ManagedChannel channel) {
+  PublishStream(MessageSender producer, QueueGroups.Group group, ManagedChannel channel) {
     this.group = group;
     this.producer = producer;
     this.channel = channel;

@@ -121,7 +121,7 @@ public final class TemporaryBroker implements AutoCloseable {
   public List<Outcome> drain(String queue, JobHandler handler) {
     ReceiveRequest receive = ReceiveRequest.newBuilder().setQueue(queue).build();
     ExplainRequest explain = ExplainRequest.newBuilder().setQueue(queue).build();
-    Calls calls = client.cellOf(queue, "").calls();
+    Calls calls = client.calls();
     List<Outcome> outcomes = new ArrayList<>();
     while (true) {
       var received = calls.once(VezServiceGrpc.getReceiveMethod(), receive);

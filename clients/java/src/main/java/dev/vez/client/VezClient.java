@@ -27,15 +27,10 @@ import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
@@ -45,12 +40,10 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
-import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A client of a broker, a cluster or several {@link Cells}. Thread-safe: create one client and
- * share it.
+ * A client of a broker or a cluster. Thread-safe: create one client and share it.
  *
  * <pre>{@code
  * try (VezClient vez = VezClient.fromEnvironment()) {
@@ -100,11 +93,8 @@ public final class VezClient implements Publisher, AutoCloseable {
     LoadBalancerRegistry.getDefaultRegistry().register(new FirstToAnswer.Provider());
   }
 
-  private final Cells cells;
-
-  /** By name, in the order of the address. */
-  private final Map<String, Cell> connections = new LinkedHashMap<>();
-
+  private final ManagedChannel channel;
+  private final Calls calls;
   private final ExecutorService handlers;
   private final ScheduledExecutorService timer;
 
@@ -127,17 +117,9 @@ public final class VezClient implements Publisher, AutoCloseable {
 
   /** Creates a client over an existing channel. */
   VezClient(ManagedChannel channel, ClientOptions options) {
-    this(Cells.parse("localhost"), name -> channel, options);
-  }
-
-  VezClient(Cells cells, Function<String, ManagedChannel> channels, ClientOptions options) {
-    this.cells = cells;
+    this.channel = channel;
+    this.calls = new Calls(channel, options.timeout());
     this.options = options;
-    for (String name : cells.names()) {
-      ManagedChannel channel = channels.apply(name);
-      Calls calls = new Calls(channel, cells.names().size() > 1 ? name : "", options.timeout());
-      connections.put(name, new Cell(name, channel, calls));
-    }
     this.handlers = newHandlers();
     this.timer = Executors.newSingleThreadScheduledExecutor(task -> daemon(task, "vez-timer"));
     try {
@@ -168,18 +150,13 @@ public final class VezClient implements Publisher, AutoCloseable {
     return thread;
   }
 
-  /** Runs each task on a new thread. */
-  static Executor threads(String name) {
-    return task -> daemon(task, name).start();
-  }
-
   /** Like {@link #fromEnvironment(ClientOptions)}, with the default options. */
   public static VezClient fromEnvironment() {
     return fromEnvironment(ClientOptions.DEFAULT);
   }
 
   /**
-   * Creates a client of the broker or cells that the environment variable {@code VEZ_ADDR} names,
+   * Creates a client of the broker or cluster that the environment variable {@code VEZ_ADDR} names,
    * by default {@code http://localhost:5555}. Unless the options set them, the API key is {@code
    * VEZ_API_KEY}, and an {@code https://} address trusts the certificates in the file {@code
    * VEZ_TLS_CA_CERT}.
@@ -187,15 +164,16 @@ public final class VezClient implements Publisher, AutoCloseable {
    * @throws IllegalArgumentException if a variable is invalid, or a file cannot be read
    */
   public static VezClient fromEnvironment(ClientOptions options) {
-    Cells cells = Cells.parse(variable("VEZ_ADDR", "http://localhost:5555"));
+    List<BrokerAddress> addresses =
+        BrokerAddress.parseAll(variable("VEZ_ADDR", "http://localhost:5555"));
     ClientOptions all =
         options.apiKey().isEmpty() ? options.withApiKey(variable("VEZ_API_KEY", "")) : options;
     String authorities = variable("VEZ_TLS_CA_CERT", "");
     TlsOptions tls = Objects.requireNonNullElse(all.tls(), TlsOptions.DEFAULT);
-    if (tls.caCertificates() == null && cells.hasTls() && !authorities.isEmpty()) {
+    if (tls.caCertificates() == null && addresses.get(0).secure() && !authorities.isEmpty()) {
       all = all.withTls(new TlsOptions(Path.of(authorities), tls.certificate(), tls.key()));
     }
-    return of(cells, all);
+    return of(addresses, all);
   }
 
   static String variable(String name, String otherwise) {
@@ -222,42 +200,24 @@ public final class VezClient implements Publisher, AutoCloseable {
    *     options cannot be read
    */
   public static VezClient of(List<BrokerAddress> addresses, ClientOptions options) {
-    return of(Cells.of(addresses), options);
-  }
-
-  /**
-   * Creates a client of one or more cells; otherwise like {@link #of(List, ClientOptions)}. The API
-   * key may be {@linkplain Cells#apiKey a list}. If only some cells have {@code https://}
-   * addresses, the TLS options apply only to these cells.
-   */
-  public static VezClient of(Cells cells, ClientOptions options) {
-    for (String name : cells.names()) {
-      List<BrokerAddress> addresses = cells.nodes(name);
-      if (addresses.stream().map(BrokerAddress::secure).distinct().count() != 1) {
-        throw new IllegalArgumentException(
-            "Cannot mix http:// and https:// addresses: " + addresses);
-      }
-      if (!cells.apiKey(name, options.apiKey()).isEmpty()
-          && (options.tls() == null || cells.hasTls())
-          && addresses.stream().anyMatch(each -> !each.secure() && !each.isLoopback())) {
-        Warnings.log(
-            "The API key is sent in clear text to " + addresses + ". Use https:// to protect it");
-      }
+    if (addresses.stream().map(BrokerAddress::secure).distinct().count() != 1) {
+      throw new IllegalArgumentException("Cannot mix http:// and https:// addresses: " + addresses);
     }
-    return new VezClient(cells, name -> channel(cells, name, options).build(), options);
+    if (!options.apiKey().isEmpty()
+        && options.tls() == null
+        && addresses.stream().anyMatch(each -> !each.secure() && !each.isLoopback())) {
+      Warnings.log(
+          "The API key is sent in clear text to " + addresses + ". Use https:// to protect it");
+    }
+    return new VezClient(channel(addresses, options).build(), options);
   }
 
-  static ManagedChannelBuilder<?> channel(Cells cells, String name, ClientOptions options) {
-    List<BrokerAddress> addresses = cells.nodes(name);
-    ChannelCredentials credentials =
-        cells.hasTls() && !addresses.get(0).secure()
-            ? InsecureChannelCredentials.create()
-            : credentials(addresses.get(0), options);
+  static ManagedChannelBuilder<?> channel(List<BrokerAddress> addresses, ClientOptions options) {
     NameResolverRegistry names = new NameResolverRegistry();
     names.register(new NodeResolver.Provider(addresses.stream().distinct().toList()));
-    return Grpc.newChannelBuilder("vez:///", credentials, names)
+    return Grpc.newChannelBuilder("vez:///", credentials(addresses.get(0), options), names)
         .defaultLoadBalancingPolicy(FirstToAnswer.Provider.POLICY)
-        .intercept(interceptors(cells.apiKey(name, options.apiKey())))
+        .intercept(interceptors(options.apiKey()))
         .directExecutor()
         .maxInboundMessageSize(options.maxMessageBytes())
         .keepAliveTime(PING_SECONDS, TimeUnit.SECONDS)
@@ -286,17 +246,11 @@ public final class VezClient implements Publisher, AutoCloseable {
   }
 
   /**
-   * Connects without making a call, to find out early whether the broker can be reached. With
-   * several cells, one that answers is enough.
+   * Connects without making a call, to find out early whether the broker can be reached.
    *
    * @return fails with UNAVAILABLE if the first attempt fails or exceeds the connect timeout
    */
   public CompletionStage<Void> connect() {
-    return firstSuccess(
-        connections.values().stream().map(each -> connect(each.channel())).toList());
-  }
-
-  private CompletableFuture<Void> connect(ManagedChannel channel) {
     CompletableFuture<Void> connected = new CompletableFuture<>();
     watch(channel, connected);
     return connected
@@ -322,99 +276,16 @@ public final class VezClient implements Publisher, AutoCloseable {
    * (docs/reference/api.md).
    *
    * @throws IllegalArgumentException for any other type
-   * @throws IllegalStateException if the client has several cells; see {@link #forCell}
    */
   public <T> T unwrap(Class<T> type) {
     if (type != Channel.class) {
       throw new IllegalArgumentException("type must be io.grpc.Channel, but is " + type);
     }
-    if (connections.size() > 1) {
-      throw new IllegalStateException("The client has several cells. Choose one with forCell");
-    }
-    return type.cast(cellOf("", "").channel());
+    return type.cast(channel);
   }
 
-  // Cells
-
-  /** Returns the cells of the client's address. */
-  public Cells cells() {
-    return cells;
-  }
-
-  /**
-   * Creates a client with the same options that sends all calls to one cell, whatever their tenant.
-   * It has a connection of its own, so close it.
-   *
-   * @throws IllegalArgumentException if no cell has this name
-   */
-  public VezClient forCell(String name) {
-    return new VezClient(
-        Cells.of(cells.nodes(name)),
-        unnamed -> channel(cells, name, options).build(),
-        options.withApiKey(cells.apiKey(name, options.apiKey())));
-  }
-
-  Cell cellOf(String queue, String tenant) {
-    return connection(cells.cellOf(queue, tenant));
-  }
-
-  private Cell connection(String name) {
-    return Objects.requireNonNull(connections.get(name));
-  }
-
-  /** Starts a call in all cells at once. Returns the answers in the order of the cells. */
-  private <R> List<CompletableFuture<R>> startInAll(Function<Cell, R> call) {
-    Executor executor = connections.size() == 1 ? Runnable::run : threads("vez-call");
-    return connections.values().stream()
-        .map(cell -> CompletableFuture.supplyAsync(() -> call.apply(cell), executor))
-        .toList();
-  }
-
-  /** Makes a repeatable call in all cells. An error names the cells that have failed. */
-  private <R> List<R> callAll(String participle, Function<Cell, R> call) {
-    List<CompletableFuture<R>> answers = startInAll(call);
-    List<R> results = new ArrayList<>();
-    Map<String, VezException> failures = new LinkedHashMap<>();
-    for (int i = 0; i < answers.size(); i++) {
-      try {
-        results.add(await(answers.get(i)));
-      } catch (VezException failure) {
-        failures.put(cells.names().get(i), failure);
-      }
-    }
-    if (failures.isEmpty()) {
-      return results;
-    }
-    VezException first = failures.values().iterator().next();
-    String text =
-        "Not %s in cells %s (safe to retry): "
-            .formatted(participle, String.join(", ", failures.keySet()));
-    throw answers.size() == 1 ? first : Failures.prefixed(text, first);
-  }
-
-  /** Succeeds as soon as one of the stages does, and fails when all have failed. */
-  private static CompletableFuture<Void> firstSuccess(List<? extends CompletableFuture<?>> stages) {
-    CompletableFuture<Void> first = new CompletableFuture<>();
-    CompletableFuture<?>[] all =
-        stages.stream()
-            .map(each -> each.thenRun(() -> first.complete(null)))
-            .toArray(CompletableFuture<?>[]::new);
-    var unused =
-        CompletableFuture.allOf(all)
-            .exceptionally(
-                failure -> {
-                  first.completeExceptionally(failure);
-                  return null;
-                });
-    return first;
-  }
-
-  private static <R> R await(CompletableFuture<R> answer) {
-    try {
-      return answer.join();
-    } catch (CompletionException e) {
-      throw e.getCause() instanceof RuntimeException cause ? cause : e;
-    }
+  Calls calls() {
+    return calls;
   }
 
   // Settings
@@ -429,9 +300,6 @@ public final class VezClient implements Publisher, AutoCloseable {
    * to their defaults, except for scripts. An operator's overrides stay, and the client logs a
    * warning if they hide declared values. With {@link Settings#of()} alone, it only creates the
    * queue. Requires admin permission for the queue.
-   *
-   * <p>Declarations go to all cells. If some fail, the exception names them, and the others have
-   * the declaration.
    */
   public void declareQueue(String queue, Settings settings) {
     DeclareRequest.Builder request = declaration(target(queue), settings);
@@ -465,28 +333,16 @@ public final class VezClient implements Publisher, AutoCloseable {
    */
   public void declareSchedules(String queue, List<Message> schedules) {
     Arguments.text("queue", queue);
-    Map<Cell, List<NewMessage>> parts = new HashMap<>();
+    DeclareSchedulesRequest.Builder request = DeclareSchedulesRequest.newBuilder().setQueue(queue);
     for (int i = 0; i < schedules.size(); i++) {
       NewMessage encoded = schedules.get(i).checked(options.json()).build();
       if (!schedules.get(i).queue().equals(queue) || !encoded.hasRepeat()) {
         throw Failures.invalid(
             "schedules[%d] must be a message for queue %s with cron or every".formatted(i, queue));
       }
-      parts
-          .computeIfAbsent(cellOf(queue, encoded.getTenant()), cell -> new ArrayList<>())
-          .add(encoded);
+      request.addSchedules(encoded);
     }
-    var unused =
-        callAll(
-            "declared",
-            cell ->
-                cell.calls()
-                    .repeatable(
-                        VezAdminGrpc.getDeclareSchedulesMethod(),
-                        DeclareSchedulesRequest.newBuilder()
-                            .setQueue(queue)
-                            .addAllSchedules(parts.getOrDefault(cell, List.of()))
-                            .build()));
+    var unused = calls.repeatable(VezAdminGrpc.getDeclareSchedulesMethod(), request.build());
   }
 
   private static Target.Builder target(String queue) {
@@ -500,13 +356,8 @@ public final class VezClient implements Publisher, AutoCloseable {
   }
 
   private void declare(String subject, DeclareRequest.Builder request) {
-    DeclareRequest built = request.build();
     List<String> hidden =
-        callAll("declared", cell -> cell.calls().repeatable(VezAdminGrpc.getDeclareMethod(), built))
-            .stream()
-            .flatMap(view -> view.getHiddenList().stream())
-            .distinct()
-            .toList();
+        calls.repeatable(VezAdminGrpc.getDeclareMethod(), request.build()).getHiddenList();
     if (request.hasSettings() && !hidden.isEmpty()) {
       Warnings.log(
           "%s: an operator has overridden %s, so the declared values do not apply until the"
@@ -579,10 +430,9 @@ public final class VezClient implements Publisher, AutoCloseable {
   /** Creates a producer with a stream and options of its own. Most programs need none. */
   public Producer producer(ProducerOptions producerOptions) {
     checkOpen();
-    Producer producer =
-        new Producer(cells, connections.values(), producerOptions, options, warnings);
+    Producer producer = new Producer(channel, producerOptions, options, warnings);
     producers.add(producer);
-    var unused = producer.ended().thenRun(() -> producers.remove(producer));
+    var unused = producer.sender().ended().thenRun(() -> producers.remove(producer));
     return producer;
   }
 
@@ -645,7 +495,6 @@ public final class VezClient implements Publisher, AutoCloseable {
             .setQueue(Arguments.text("queue", queue))
             .setTenant(Arguments.text("tenant", tenant))
             .setUniqueKey(Arguments.text("uniqueKey", uniqueKey));
-    Calls calls = cellOf(queue, tenant).calls();
     long left = wait.toNanos();
     long deadline = System.nanoTime() + left;
     while (true) {
@@ -693,7 +542,6 @@ public final class VezClient implements Publisher, AutoCloseable {
             .setTenant(Arguments.text("tenant", tenant))
             .addUniqueKeys(Arguments.text("uniqueKey", uniqueKey))
             .build();
-    Calls calls = cellOf(queue, tenant).calls();
     var results = calls.repeatable(VezServiceGrpc.getCancelMethod(), request).getResultsList();
     if (results.isEmpty()) {
       throw Failures.invalidResponse("no result");
@@ -722,12 +570,7 @@ public final class VezClient implements Publisher, AutoCloseable {
             .setQueue(Arguments.text("queue", queue))
             .setTenant(Arguments.text("tenant", tenant))
             .build();
-    Function<Cell, Long> call =
-        cell -> cell.calls().purge(VezServiceGrpc.getCancelAllMethod(), request).getCancelled();
-    // Messages without a tenant belong to "default", and jobs publish them in any cell.
-    return tenant.isEmpty() || tenant.equals("default")
-        ? callAll("cancelled", call).stream().mapToLong(Long::longValue).sum()
-        : call.apply(cellOf(queue, tenant));
+    return calls.purge(VezServiceGrpc.getCancelAllMethod(), request).getCancelled();
   }
 
   // Managing jobs
@@ -736,26 +579,9 @@ public final class VezClient implements Publisher, AutoCloseable {
    * Returns the calls that list, retry, redrive and stop jobs (docs/guides/managing-jobs.md), with
    * this client's API key, timeout and failover. They throw {@link VezException}. A change is never
    * executed twice: after a broken connection, the reason is {@code OUTCOME_UNKNOWN}.
-   *
-   * <p>With several cells, the request's tenant chooses the cell. Without a tenant, a call throws
-   * {@link IllegalArgumentException}; use {@link #admin(String)}.
    */
   public VezAdminGrpc.VezAdminBlockingStub admin() {
-    return VezAdminGrpc.newBlockingStub(new AdminChannel(this::cellOfRequest));
-  }
-
-  /** Like {@link #admin()}, for one of the {@link #cells}. Throws if no cell has this name. */
-  public VezAdminGrpc.VezAdminBlockingStub admin(String cell) {
-    var unused = cells.nodes(cell);
-    return VezAdminGrpc.newBlockingStub(new AdminChannel(tenant -> connection(cell)));
-  }
-
-  private Cell cellOfRequest(String tenant) {
-    if (connections.size() > 1 && (tenant.isEmpty() || tenant.equals("default"))) {
-      throw new IllegalArgumentException(
-          "The request has no tenant that chooses a cell. Use admin(cell)");
-    }
-    return cellOf("", tenant);
+    return VezAdminGrpc.newBlockingStub(new AdminChannel(calls));
   }
 
   // Consuming
@@ -765,8 +591,7 @@ public final class VezClient implements Publisher, AutoCloseable {
    * at once; see {@link #run}. A message stays leased as long as its handler runs. The consumer
    * reconnects if its connection breaks. If the queue does not exist, it logs a warning and waits.
    *
-   * @param concurrency number of jobs that run in parallel, 1 to 100,000. It is divided among the
-   *     {@linkplain Cells#consumed cells}, and each needs at least 1
+   * @param concurrency number of jobs that run in parallel, 1 to 100,000
    * @throws IllegalStateException if the client is closed
    */
   public Consumer consume(String queue, int concurrency, JobHandler handler) {
@@ -778,27 +603,10 @@ public final class VezClient implements Publisher, AutoCloseable {
     Arguments.text("queue", queue);
     Objects.requireNonNull(handler, "handler");
     checkOpen();
-    List<ConsumeOptions> shares = DividedConsumer.divide(consumeOptions, cells.consumed().size());
     if (handler instanceof Route route) {
       route.warnOfOtherQueues(queue);
     }
     hasConsumed = true;
-    List<Subscriber> parts = new ArrayList<>();
-    for (String cell : cells.consumed()) {
-      JobHandler placed =
-          job -> {
-            job.placeIn(cells, cell);
-            handler.handle(job);
-          };
-      ConsumeOptions share = shares.get(parts.size());
-      parts.add(
-          subscribe(connection(cell), queue, share, connections.size() == 1 ? handler : placed));
-    }
-    return parts.size() == 1 ? parts.get(0) : new DividedConsumer(parts);
-  }
-
-  private Subscriber subscribe(
-      Cell cell, String queue, ConsumeOptions consumeOptions, JobHandler handler) {
     WorkerInfo worker =
         WorkerInfo.newBuilder()
             .setName(
@@ -809,8 +617,7 @@ public final class VezClient implements Publisher, AutoCloseable {
             .setClient(VERSION)
             .build();
     Subscriber subscriber =
-        new Subscriber(
-            cell.channel(), queue, worker, consumeOptions, handler, options, handlers, timer);
+        new Subscriber(channel, queue, worker, consumeOptions, handler, options, handlers, timer);
     subscribers.add(subscriber);
     var unused =
         subscriber
@@ -871,14 +678,12 @@ public final class VezClient implements Publisher, AutoCloseable {
       daemon(this::close, "vez-close").start(); // This handler must return first.
       return;
     }
-    DividedConsumer.closeAll(subscribers).join();
+    closeConsumers();
     producers.forEach(Producer::close);
     isClosed = true;
-    connections.values().forEach(cell -> cell.channel().shutdownNow());
+    channel.shutdownNow();
     try {
-      for (Cell cell : connections.values()) {
-        boolean unused = cell.channel().awaitTermination(CLOSE_WAIT_SECONDS, TimeUnit.SECONDS);
-      }
+      boolean unused = channel.awaitTermination(CLOSE_WAIT_SECONDS, TimeUnit.SECONDS);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
@@ -893,6 +698,16 @@ public final class VezClient implements Publisher, AutoCloseable {
     }
   }
 
+  /** Closes the consumers in parallel, so that their shutdown timeouts do not add up. */
+  private void closeConsumers() {
+    Executor threads = task -> daemon(task, "vez-close").start();
+    CompletableFuture.allOf(
+            subscribers.stream()
+                .map(each -> CompletableFuture.runAsync(each::close, threads))
+                .toArray(CompletableFuture<?>[]::new))
+        .join();
+  }
+
   private void checkOpen() {
     if (isClosed) {
       throw new IllegalStateException("The client is closed");
@@ -901,10 +716,10 @@ public final class VezClient implements Publisher, AutoCloseable {
 
   /** Leaves the client open, because other shutdown hooks may still use it. */
   private void beforeExit() {
-    DividedConsumer.closeAll(subscribers).join();
+    closeConsumers();
     try {
       for (Producer producer : producers) {
-        producer.drain();
+        producer.sender().drain();
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();

@@ -68,6 +68,17 @@ final class BrokerAddressTest {
         .hasMessageStartingWith("Invalid address ");
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"a=https://a1:5555,a2:5555;b=b1:5555;pin:acme=a", "a=a1", "a1;b1"})
+  void shouldExplainThatCellsAreNotSupported(String text) {
+    assertThatThrownBy(() -> BrokerAddress.parseAll(text))
+        .isInstanceOf(IllegalArgumentException.class)
+        .hasMessage(
+            "Invalid address \"%s\"; cells are no longer supported: list the nodes of one cluster,"
+                + " separated by commas, and scale out with Raft groups",
+            text);
+  }
+
   @Test
   void shouldNotForgetThatAnAddressWantsEncryption() {
     BrokerAddress address = BrokerAddress.parse("https://localhost:6000");

@@ -2,7 +2,6 @@ package dev.vez.spring;
 
 import com.fasterxml.jackson.annotation.JsonFormat;
 import dev.vez.client.BrokerAddress;
-import dev.vez.client.Cells;
 import dev.vez.client.ClientOptions;
 import dev.vez.client.Instrumentation;
 import dev.vez.client.JsonCodec;
@@ -13,6 +12,7 @@ import dev.vez.client.VezClient;
 import io.micrometer.observation.ObservationRegistry;
 import io.opentelemetry.api.OpenTelemetry;
 import java.math.BigDecimal;
+import java.util.List;
 import javax.sql.DataSource;
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
@@ -70,8 +70,8 @@ public final class VezAutoConfiguration {
     if (broker != null) {
       return VezClient.of(BrokerAddress.parse(broker.address()), options);
     }
-    Cells cells = Cells.parse(properties.addr());
-    if (cells.hasTls()) {
+    List<BrokerAddress> addresses = BrokerAddress.parseAll(properties.addr());
+    if (addresses.stream().anyMatch(BrokerAddress::secure)) {
       options =
           options.withTls(
               new TlsOptions(properties.tlsCaCert(), properties.tlsCert(), properties.tlsKey()));
@@ -79,7 +79,7 @@ public final class VezAutoConfiguration {
       throw new IllegalArgumentException(
           "vez.addr must start with https:// because vez.tls-* is set");
     }
-    return VezClient.of(cells, options.withApiKey(properties.apiKey()));
+    return VezClient.of(addresses, options.withApiKey(properties.apiKey()));
   }
 
   private static Instrumentation instrumentation(BeanFactory beans) {

@@ -8,7 +8,6 @@ import io.micrometer.observation.ObservationRegistry;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -24,9 +23,8 @@ import org.springframework.context.SmartLifecycle;
 
 /**
  * Declares the queues and starts the listeners. If the broker is unreachable or rejects the API
- * key, the application starts anyway, and a background thread retries. A cell that is down gets its
- * declarations later, and delays no listener. At shutdown, running jobs finish before any bean is
- * destroyed.
+ * key, the application starts anyway, and a background thread retries. At shutdown, running jobs
+ * finish before any bean is destroyed.
  */
 final class VezLifecycle implements SmartLifecycle {
 
@@ -45,9 +43,6 @@ final class VezLifecycle implements SmartLifecycle {
 
   /** The running listeners, by their queues. */
   private final Map<String, Consumer> consumers = new ConcurrentHashMap<>();
-
-  /** The cells that were down when the other cells got the declarations. */
-  private final Set<String> missing = ConcurrentHashMap.newKeySet();
 
   /** Counts down when this lifecycle stops. Spring's tests may start it again. */
   private volatile CountDownLatch running = new CountDownLatch(0);
@@ -71,14 +66,6 @@ final class VezLifecycle implements SmartLifecycle {
   @Override
   public void start() {
     List<Subscription> subscriptions = Subscription.ofAll(Listener.findAll(beans), properties);
-    int cells = properties.listenersEnabled() ? client.cells().consumed().size() : 0;
-    for (Subscription each : subscriptions) {
-      if (each.options().concurrency() < cells) {
-        throw new IllegalStateException(
-            "vez.listeners.%s.concurrency must be at least %d, one per cell"
-                .formatted(each.queue(), cells));
-      }
-    }
     CountDownLatch current = new CountDownLatch(1);
     running = current;
     attempt(subscriptions, current);
@@ -101,8 +88,7 @@ final class VezLifecycle implements SmartLifecycle {
             properties.listenersEnabled()
                 ? beans.getBeansOfType(VezSchedules.class).values()
                 : List.of());
-    Optional<VezException> rejected =
-        failure == null && missing.isEmpty() ? schedules.attempt() : Optional.empty();
+    Optional<VezException> rejected = failure == null ? schedules.attempt() : Optional.empty();
     if (rejected.isPresent()) {
       stop();
       throw new IllegalStateException(
@@ -118,7 +104,6 @@ final class VezLifecycle implements SmartLifecycle {
         if (failure != null || consumers.values().stream().anyMatch(VezLifecycle::hasEnded)) {
           attempt(subscriptions, current);
         } else {
-          missing.removeIf(cell -> declareIn(cell, subscriptions) == null);
           var unused = schedules.attempt();
         }
       }
@@ -137,7 +122,7 @@ final class VezLifecycle implements SmartLifecycle {
         }
       }
       await(client.connect());
-      declareInAll(subscriptions);
+      declare(subscriptions);
       listen(properties.listenersEnabled() ? subscriptions : List.of(), current);
     } catch (VezException e) {
       VezException before = failure;
@@ -160,45 +145,12 @@ final class VezLifecycle implements SmartLifecycle {
     }
   }
 
-  private void declareInAll(List<Subscription> subscriptions) {
-    List<String> cells = client.cells().names();
-    if (cells.size() == 1) {
-      declare(client, subscriptions);
-      return;
-    }
-    missing.clear();
-    for (String cell : cells) {
-      VezException e = declareIn(cell, subscriptions);
-      if (e != null) {
-        missing.add(cell);
-        boolean isDown =
-            e.code() == VezException.Code.UNAVAILABLE
-                || e.code() == VezException.Code.DEADLINE_EXCEEDED;
-        if (!isDown || missing.size() == cells.size()) {
-          throw e;
-        }
-        LOG.warn("Cannot declare the queues in cell {}, retrying: {}", cell, e.getMessage());
-      }
-    }
-  }
-
-  /** Returns the failure, if any. */
-  private @Nullable VezException declareIn(String cell, List<Subscription> subscriptions) {
-    try (VezClient one = client.forCell(cell)) {
-      await(one.connect());
-      declare(one, subscriptions);
-      return null;
-    } catch (VezException e) {
-      return e;
-    }
-  }
-
-  private void declare(VezClient target, List<Subscription> subscriptions) {
-    limits.forEach(target::declareLimit);
-    queues.forEach(target::declareQueue);
+  private void declare(List<Subscription> subscriptions) {
+    limits.forEach(client::declareLimit);
+    queues.forEach(client::declareQueue);
     for (Subscription each : subscriptions) {
       try {
-        target.declareQueue(each.queue());
+        client.declareQueue(each.queue());
       } catch (VezException e) {
         // The key of a worker need not create queues.
         if (e.code() != VezException.Code.PERMISSION_DENIED) {

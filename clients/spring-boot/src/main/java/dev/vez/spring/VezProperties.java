@@ -19,9 +19,8 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  * <p>As in Spring Boot, the property names are public API, but these records are not: their
  * constructors change with each new property.
  *
- * @param addr Address of the broker, or of several nodes, such as https://node1:5555,node2:5555, or
- *     named cells, such as a=https://a1,a2;b=https://b1,b2.
- * @param apiKey API key, if the broker requires one. For cells, a list such as a=KEY;b=KEY.
+ * @param addr Address of the broker, or of several nodes, such as https://node1:5555,node2:5555.
+ * @param apiKey API key, if the broker requires one.
  * @param tlsCaCert File with the CA certificates to trust for an https address, in PEM format.
  * @param tlsCert File with a client certificate, if the broker requires one.
  * @param tlsKey File with the private key of the client certificate.

@@ -244,38 +244,22 @@ final class VezAutoConfigurationTest {
   }
 
   @Test
-  void shouldRejectAListenerWithFewerSlotsThanCells() {
-    runner
-        .withBean(Reports.class)
-        .withPropertyValues(
-            "queue=reports",
-            "vez.listeners.reports.concurrency=1",
-            "vez.addr=a=127.0.0.1:1;b=127.0.0.1:2")
-        .run(
-            context ->
-                assertThat(context).getFailure().rootCause().hasMessageContaining("at least 2"));
-  }
-
-  @Test
   @Tag("extended")
-  void shouldListenWhileACellIsDownAndDeclareThereLater() throws Exception {
-    try (FakeCell up = new FakeCell();
-        FakeCell down = new FakeCell()) {
-      down.isDown = true;
+  void shouldStartWhileDeclarationsTimeOutAndListenLater() throws Exception {
+    try (FakeBroker broker = new FakeBroker()) {
+      broker.isDown = true;
       runner
           .withBean(Reports.class)
-          .withPropertyValues(
-              "queue=reports", "vez.addr=down=%s;up=%s".formatted(down.address(), up.address()))
+          .withPropertyValues("queue=reports", "vez.addr=" + broker.address())
           .run(
               context -> {
-                assertThat(up.declared.poll(1, TimeUnit.MINUTES)).isEqualTo("reports");
-                assertThat(up.subscribed.await(1, TimeUnit.MINUTES)).isTrue();
                 assertThat(context.getBean(HealthIndicator.class).health().getStatus())
-                    .isEqualTo(Status.UP);
+                    .isEqualTo(Status.DOWN);
 
-                down.isDown = false;
+                broker.isDown = false;
 
-                assertThat(down.declared.poll(1, TimeUnit.MINUTES)).isEqualTo("reports");
+                assertThat(broker.declared.poll(1, TimeUnit.MINUTES)).isEqualTo("reports");
+                assertThat(broker.subscribed.await(1, TimeUnit.MINUTES)).isTrue();
               });
     }
   }

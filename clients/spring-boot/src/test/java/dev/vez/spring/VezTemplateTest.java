@@ -47,7 +47,7 @@ final class VezTemplateTest {
           "jdbc:h2:mem:" + UUID.randomUUID() + ";DB_CLOSE_DELAY=-1;AUTOCOMMIT=OFF");
 
   private final JdbcTemplate jdbc = new JdbcTemplate(database);
-  private final FakeCell broker = new FakeCell();
+  private final FakeBroker broker = new FakeBroker();
   private final ApplicationContextRunner runner =
       new ApplicationContextRunner()
           .withConfiguration(AutoConfigurations.of(VezAutoConfiguration.class))
@@ -202,7 +202,7 @@ final class VezTemplateTest {
                     () ->
                         commit(
                             () -> {
-                              vez.publish(job(FakeCell.REJECTED));
+                              vez.publish(job(FakeBroker.REJECTED));
                               vez.publish(job("other"));
                             }))
                 .isInstanceOf(VezException.class));

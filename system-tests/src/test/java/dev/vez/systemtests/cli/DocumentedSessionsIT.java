@@ -101,10 +101,6 @@ final class DocumentedSessionsIT {
                   "vez store salvage --data-dir data --to data.billing --group 3",
                   "needs a stopped broker, see GroupOperationsIT")),
           Map.entry(
-              "docs/operations/running-cells.md",
-              Map.of(
-                  "vez pins 'a=a1:5555;b=b1:5555;c=c1:5555'", "needs cells, see CellCommandsIT")),
-          Map.entry(
               "docs/internals/simulation.md",
               Map.of("./vez simulate --seeds 1000", "takes minutes, see SimulateCommandTest")));
 

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.Struct;
 import com.google.protobuf.Value;
 import dev.vez.cli.support.Json;
-import dev.vez.client.Cells;
 import dev.vez.ports.runtime.Conditions;
 import dev.vez.systemtests.harness.Attempts;
 import dev.vez.systemtests.harness.Release;
@@ -45,7 +44,6 @@ final class ClientDriver implements AutoCloseable {
 
   private final Process process;
   private final Thread reader;
-  private final int cells;
   private final List<Struct> events = new CopyOnWriteArrayList<>();
   private final BlockingQueue<Struct> answers = new LinkedBlockingQueue<>();
 
@@ -73,8 +71,6 @@ final class ClientDriver implements AutoCloseable {
     builder.environment().put("PYTHONPATH", release.sources().resolve("clients/python").toString());
     builder.environment().put("PYTHONDONTWRITEBYTECODE", "1");
     builder.environment().putAll(environment);
-    String address = environment.getOrDefault("VEZ_ADDR", "");
-    cells = address.contains("=") ? Cells.parse(address).consumed().size() : 1;
     process = builder.start();
     // A virtual thread that reads a pipe keeps its carrier, and could starve the jobs of a test.
     reader = Thread.ofPlatform().daemon().start(this::read);
@@ -109,9 +105,9 @@ final class ClientDriver implements AutoCloseable {
     }
   }
 
-  /** Starts a worker that has this concurrency in each cell. */
+  /** Starts a worker. */
   void consume(String queue, int concurrency) {
-    command(Map.of("do", "consume", "queue", queue, "concurrency", concurrency * cells));
+    command(Map.of("do", "consume", "queue", queue, "concurrency", concurrency));
   }
 
   /** Starts a worker that has only the handler of the driver's job type. */

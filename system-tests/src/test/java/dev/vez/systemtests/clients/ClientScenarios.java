@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.google.protobuf.Struct;
-import dev.vez.client.Cells;
+import dev.vez.client.BrokerAddress;
 import dev.vez.client.Job;
 import dev.vez.protos.fila.v1.CreateApiKeyResponse;
 import dev.vez.systemtests.harness.ApiKeys;
@@ -19,13 +19,9 @@ import dev.vez.systemtests.harness.TestClient;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
-import java.util.Collection;
 import java.util.EnumMap;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Nested;
@@ -53,33 +49,23 @@ abstract class ClientScenarios {
 
   private final Map<Language, ClientDriver> drivers = new EnumMap<>(Language.class);
   private String addresses;
-  private Cells cells;
-
-  /** Administrators, by the name of their cell. */
-  private final Map<String, TestClient> roots = new LinkedHashMap<>();
+  private TestClient root;
 
   /** The build whose clients are tested. */
   Release clients() {
     return Release.CURRENT;
   }
 
-  /** Starts the brokers, each with TLS and an API key. */
+  /** Starts a broker or the nodes of a cluster, each with TLS and an API key. */
   abstract List<Broker> startBrokers();
-
-  /** Returns the address for the clients. By default, the brokers are one cluster. */
-  String address(List<String> urls) {
-    return String.join(",", urls);
-  }
 
   @BeforeAll
   void connect() {
     List<Broker> started = startBrokers();
-    addresses = address(started.stream().map(Broker::url).toList());
-    cells = Cells.parse(addresses);
-    for (String cell : cells.names()) {
-      TestClient root = TestClient.of(cells.nodes(cell), started.getFirst().options());
-      roots.put(cell, brokers.closeLater(root));
-    }
+    addresses = String.join(",", started.stream().map(Broker::url).toList());
+    root =
+        brokers.closeLater(
+            TestClient.of(BrokerAddress.parseAll(addresses), started.getFirst().options()));
   }
 
   @ParameterizedTest
@@ -113,7 +99,7 @@ abstract class ClientScenarios {
   @EnumSource
   void shouldMoveAPoisonMessageToTheDeadLetters(Language language) throws Exception {
     String queue = createQueue(language, "poison");
-    join(root(queue).setConfig("queue." + queue + ".max_attempts", "2"));
+    join(root.setConfig("queue." + queue + ".max_attempts", "2"));
     ClientDriver driver = driver(language);
     driver.consume(queue, 1);
 
@@ -201,7 +187,7 @@ abstract class ClientScenarios {
       assertThat(driver.awaitExit()).isIn(0, TERMINATED);
       driver.awaitStop("endless", "shutdown");
     }
-    assertThat(join(root(queue).queueStats(queue)).getInFlight()).isZero();
+    assertThat(join(root.queueStats(queue)).getInFlight()).isZero();
     assertThat(depth(queue)).isOne();
     assertThat(take(queue).attempts()).isZero();
   }
@@ -218,19 +204,14 @@ abstract class ClientScenarios {
   @EnumSource
   void shouldTellThatItsKeyIsRevoked(Language language) throws Exception {
     String queue = createQueue(language, "revoked");
-    Map<String, CreateApiKeyResponse> keys = new LinkedHashMap<>();
-    roots.forEach(
-        (cell, root) ->
-            keys.put(cell, ApiKeys.create(root, "worker", "produce:" + queue, "consume:" + queue)));
-    List<String> tokens = new ArrayList<>();
-    keys.forEach((cell, key) -> tokens.add((cell.isEmpty() ? "" : cell + "=") + key.getKey()));
-    try (ClientDriver driver = start(language, String.join(";", tokens), SHUTDOWN)) {
+    CreateApiKeyResponse key =
+        ApiKeys.create(root, "worker", "produce:" + queue, "consume:" + queue);
+    try (ClientDriver driver = start(language, key.getKey(), SHUTDOWN)) {
       driver.consume(queue, 1);
       assertThat(driver.publish("single", queue, Map.of(), List.of("hello"))).isEmpty();
       driver.await("finished", "hello");
 
-      ApiKeys.revoke(
-          root(queue), Objects.requireNonNull(keys.get(cells.cellOf(queue, ""))).getKeyId());
+      ApiKeys.revoke(root, key.getKeyId());
 
       driver.await("ended", "UNAUTHENTICATED");
     }
@@ -290,7 +271,7 @@ abstract class ClientScenarios {
   }
 
   private String createQueue(NewQueue queue) {
-    roots().forEach(root -> join(root.createQueue(queue)));
+    join(root.createQueue(queue));
     return queue.name();
   }
 
@@ -302,23 +283,15 @@ abstract class ClientScenarios {
 
   /** Number of messages that are pending or in flight. */
   final long depth(String queue) {
-    return roots().stream().mapToLong(root -> join(root.queueStats(queue)).getDepth()).sum();
+    return join(root.queueStats(queue)).getDepth();
   }
 
   private Job take(String queue) {
-    return root(queue).take(queue, 1).getFirst();
+    return root.take(queue, 1).getFirst();
   }
 
+  /** A client with all permissions. */
   final TestClient root() {
-    return roots().iterator().next();
-  }
-
-  /** The administrator of the cell with the messages of a queue that have no tenant. */
-  final TestClient root(String queue) {
-    return Objects.requireNonNull(roots.get(cells.cellOf(queue.replace(".dlq", ""), "")));
-  }
-
-  final Collection<TestClient> roots() {
-    return roots.values();
+    return root;
   }
 }

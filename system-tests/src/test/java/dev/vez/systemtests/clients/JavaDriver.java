@@ -139,7 +139,7 @@ final class JavaDriver {
       case "cancel_all" -> say(Map.of("cancelled_all", client.cancelAll(queue, tenant)));
       case "stop_job" -> {
         client
-            .admin(client.cells().cellOf(queue, ""))
+            .admin()
             .stopJob(
                 StopJobRequest.newBuilder()
                     .setQueue(queue)

@@ -104,7 +104,7 @@ abstract class JobScenarios {
     OverrideRequest.Builder override = OverrideRequest.newBuilder();
     override.getTargetBuilder().setQueue(queue.name);
     override.getSettingsBuilder().setMaxAttempts(1);
-    var _ = join(suite.root(queue.name).call(VezAdminGrpc.getOverrideMethod(), override.build()));
+    var _ = join(suite.root().call(VezAdminGrpc.getOverrideMethod(), override.build()));
 
     queue.declare(Map.of("do", "declare_queue", "queue", queue.name), Map.of("max_attempts", 5));
 
@@ -118,11 +118,10 @@ abstract class JobScenarios {
     String text = queue.payload("\"quoted\"");
     Map<String, String> headers = Map.of("json", "true");
     assertThat(queue.driver.publish("json", queue.name, headers, List.of(text, text))).isEmpty();
-    Job sent = suite.root(queue.name).take(queue.name, 1).getFirst();
+    Job sent = suite.root().take(queue.name, 1).getFirst();
     assertThat(sent.headers()).containsEntry("content-type", "application/json");
     assertThat(sent.json(JavaDriver.Text.class).text()).isEqualTo(text);
-    String broken =
-        suite.root(queue.name).vez().publish(Message.of(queue.name, "{").headers(headers)).id();
+    String broken = suite.root().vez().publish(Message.of(queue.name, "{").headers(headers)).id();
 
     queue.consume(1);
 
@@ -352,7 +351,7 @@ abstract class JobScenarios {
     Conditions.await(
         "a stack trace with the handler",
         () ->
-            join(suite.root(queue.name).call(VezAdminGrpc.getPeekMessagesMethod(), byKey))
+            join(suite.root().call(VezAdminGrpc.getPeekMessagesMethod(), byKey))
                 .getMessagesList()
                 .stream()
                 .anyMatch(each -> each.getStackTrace().contains("handle")));
@@ -515,7 +514,6 @@ abstract class JobScenarios {
     }
   }
 
-  /** With cells, the tenants a and acme are apart, so one cell gets an empty declaration. */
   @ParameterizedTest
   @EnumSource
   void shouldEndOnlyDeclaredSchedulesThatAreNoLongerDeclared(Language language) throws Exception {

@@ -42,7 +42,7 @@ final class ScenarioQueue {
   ScenarioQueue(ClientScenarios suite, Language language, String scenario, Settings settings)
       throws IOException, InterruptedException {
     this(suite, language, scenario, Map.of());
-    suite.roots().forEach(root -> root.vez().declareQueue(name, settings));
+    suite.root().vez().declareQueue(name, settings);
   }
 
   void declare(Map<String, String> command, Map<String, ?> settings) {
@@ -162,7 +162,7 @@ final class ScenarioQueue {
 
   ExplainResponse explain() {
     ExplainRequest request = ExplainRequest.newBuilder().setQueue(name).build();
-    return join(suite.root(name).call(VezAdminGrpc.getExplainMethod(), request));
+    return join(suite.root().call(VezAdminGrpc.getExplainMethod(), request));
   }
 
   List<String> tenantsStarted() {
@@ -201,13 +201,11 @@ final class ScenarioQueue {
     Attempts.until(
         "a dead letter",
         ClientDriver.LIMIT,
-        () ->
-            join(suite.root(name).call(VezAdminGrpc.getRedriveMethod(), request)).getRedriven()
-                > 0);
+        () -> join(suite.root().call(VezAdminGrpc.getRedriveMethod(), request)).getRedriven() > 0);
   }
 
   Job deadLetter() {
-    return suite.root(name).take(name + ".dlq", 1).getFirst();
+    return suite.root().take(name + ".dlq", 1).getFirst();
   }
 
   PeekedMessage awaitDelayed() {
@@ -223,9 +221,6 @@ final class ScenarioQueue {
 
   List<PeekedMessage> peek() {
     PeekMessagesRequest request = PeekMessagesRequest.newBuilder().setQueue(name).build();
-    return suite.roots().stream()
-        .map(root -> join(root.call(VezAdminGrpc.getPeekMessagesMethod(), request)))
-        .flatMap(page -> page.getMessagesList().stream())
-        .toList();
+    return join(suite.root().call(VezAdminGrpc.getPeekMessagesMethod(), request)).getMessagesList();
   }
 }

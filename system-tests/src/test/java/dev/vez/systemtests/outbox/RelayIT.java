@@ -246,21 +246,19 @@ final class RelayIT {
   }
 
   @Test
-  void shouldServeOneCellWhileAnotherIsDown() throws IOException {
+  void shouldKeepRowsAndBeUnhealthyWhileTheBrokerIsDown() throws IOException {
     relay.close();
-    client.vez().declareQueue("cells");
-    Broker b = brokers.create();
-    String address = "a=%s;b=%s;pin:0=a;pin:1=b".formatted(broker.url(), b.url());
-    try (RelayProcess ofCells = new RelayProcess(postgres, address)) {
-      fill("cells", "n % 2", 4);
-      assertThat(take("cells", 2)).extracting(Job::text).containsExactly("2", "4");
-      ofCells.awaitHealth(503);
+    Broker late = brokers.create();
+    try (RelayProcess waiting = new RelayProcess(postgres, late.url())) {
+      fill("late", "n % 2", 4);
+      waiting.awaitHealth(503);
+      assertThat(postgres.sql("SELECT id FROM vez_outbox")).hasSize(4);
 
-      b.start().client().vez().declareQueue("cells");
+      late.start().client().vez().declareQueue("late");
       postgres.awaitRows(0, "true");
-      assertThat(b.client().queueStats("cells").toCompletableFuture().join().getDepth())
-          .isEqualTo(2);
-      ofCells.awaitHealth(200);
+      assertThat(late.client().queueStats("late").toCompletableFuture().join().getDepth())
+          .isEqualTo(4);
+      waiting.awaitHealth(200);
     } finally {
       startRelay();
     }

@@ -27,7 +27,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
 
 /** A broker that records declarations, messages and subscriptions, and delivers nothing. */
-final class FakeCell implements AutoCloseable {
+final class FakeBroker implements AutoCloseable {
 
   /** The tenant whose messages fail. */
   static final String REJECTED = "rejected";
@@ -44,7 +44,7 @@ final class FakeCell implements AutoCloseable {
 
   private final Server server;
 
-  FakeCell() throws IOException {
+  FakeBroker() throws IOException {
     server =
         NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
             .addService(new Admin())

@@ -29,8 +29,8 @@ import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
-/** The streams, the buffers and the retries of a {@link Producer} for one cell. Thread-safe. */
-final class CellProducer {
+/** The streams, the buffers and the retries of a {@link Producer}. Thread-safe. */
+final class MessageSender {
 
   /** Maximum time for which the sender thread sleeps. */
   private static final long SLEEP_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
@@ -51,8 +51,8 @@ final class CellProducer {
   private static final long STALL_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   /**
-   * If one of several cells or groups has accepted nothing for this time, callers no longer wait
-   * for room, because they also have messages for the others. A leader change takes less time.
+   * If one of several groups has accepted nothing for this time, callers no longer wait for room,
+   * because they also have messages for the others. A leader change takes less time.
    */
   private static final long SILENCE_NANOS = TimeUnit.SECONDS.toNanos(3);
 
@@ -62,8 +62,6 @@ final class CellProducer {
   private static final int TEXT_MAX = 1_024;
 
   private final ManagedChannel channel;
-  private final String cell;
-  private final boolean hasSiblings;
   private final ProducerOptions options;
   private final JsonCodec codec;
   private final long timeoutNanos;
@@ -99,15 +97,9 @@ final class CellProducer {
   /** Threads that are running such tasks. */
   private final Set<Thread> completing = new HashSet<>();
 
-  CellProducer(
-      ManagedChannel channel,
-      String cell,
-      boolean hasSiblings,
-      ProducerOptions options,
-      JsonCodec codec,
-      Warnings warnings) {
-    this.cell = cell;
-    this.hasSiblings = hasSiblings;
+  MessageSender(
+      ManagedChannel channel, ProducerOptions options, JsonCodec codec, Warnings warnings) {
+
     this.codec = codec;
     this.channel = channel;
     this.options = options;
@@ -144,20 +136,13 @@ final class CellProducer {
         Group group = groups.of(queue);
         long now = System.nanoTime();
         long patienceNanos =
-            hasSiblings || groups.hasOthers(group)
-                ? group.progressNanos + SILENCE_NANOS - now
-                : Long.MAX_VALUE;
+            groups.hasOthers(group) ? group.progressNanos + SILENCE_NANOS - now : Long.MAX_VALUE;
         if (patienceNanos <= 0) {
-          return rejected(
-              queue,
-              named(
-                  groups.hasOthers(group)
-                      ? Failures.groupStalled(group.lastFailure)
-                      : Failures.stalled(channel)));
+          return rejected(queue, Failures.groupStalled(group.lastFailure));
         }
         long unused = room.awaitNanos(Math.min(deadlineNanos - now, patienceNanos));
         if (System.nanoTime() - deadlineNanos >= 0) {
-          return rejected(queue, named(tooLate(group)));
+          return rejected(queue, tooLate(group));
         }
       }
       if (closing) {
@@ -188,10 +173,6 @@ final class CellProducer {
     return CompletableFuture.failedFuture(failure);
   }
 
-  private VezException named(VezException failure) {
-    return hasSiblings ? Failures.inCell(cell, failure) : failure;
-  }
-
   private VezException tooLate(Group group) {
     return Failures.tooLate(options.timeout(), group.lastFailure);
   }
@@ -206,20 +187,13 @@ final class CellProducer {
             && load.bufferedBytes + bytes <= UNANSWERED_BYTES_MAX);
   }
 
-  /** Whether the current thread runs a continuation of a message. */
-  boolean isInContinuation() {
-    lock.lock();
-    try {
-      return completing.contains(Thread.currentThread());
-    } finally {
-      lock.unlock();
-    }
-  }
-
-  /** Waits for all messages and their continuations. Must not be called from a continuation. */
+  /** Waits for all messages and their continuations. Returns at once in a continuation. */
   void flush() {
     lock.lock();
     try {
+      if (completing.contains(Thread.currentThread())) {
+        return;
+      }
       while (unanswered > 0 || !completing.isEmpty()) {
         room.awaitUninterruptibly();
       }
@@ -465,11 +439,10 @@ final class CellProducer {
                     + failure.getMessage(),
                 failure)
             : failure;
-    VezException told = named(cause);
     if (!message.isMember()) { // The batch throws the failure of a member.
-      warnings.publishFailed(message.queue(), told);
+      warnings.publishFailed(message.queue(), cause);
     }
-    answer(message, () -> message.answer().completeExceptionally(told));
+    answer(message, () -> message.answer().completeExceptionally(cause));
   }
 
   private void answer(Outgoing message, Runnable completion) {

@@ -1,7 +1,6 @@
 package dev.vez.cli.relay;
 
 import dev.vez.cli.relay.OutboxTable.RowError;
-import dev.vez.client.Cells;
 import dev.vez.client.VezException;
 import dev.vez.ports.telemetry.LogThrottle;
 import io.grpc.Channel;
@@ -17,15 +16,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Relays the outbox rows of one cell, so that a cell's outage does not delay the others.
+ * Moves the rows of the outbox to the broker.
  *
- * <p>Each round is a transaction: take the cell's advisory lock, read rows, publish them, and
+ * <p>Each round is a transaction: take the table's advisory lock, read rows, publish them, and
  * delete them. After a crash, the next round publishes them again with the same idempotency keys.
  * Relays keep nothing that another relay needs, so any of them can run the next round.
  */
-final class CellRelay {
+final class Relay {
 
-  private static final Logger LOG = LoggerFactory.getLogger(CellRelay.class);
+  private static final Logger LOG = LoggerFactory.getLogger(Relay.class);
 
   /** Shorter than the time after which PostgreSQL ends an idle transaction of the relay. */
   private static final long TIMEOUT_SECONDS = 20;
@@ -33,32 +32,19 @@ final class CellRelay {
   private static final long RECONNECT_MILLIS = 500;
 
   private final Database database;
-  private final String cell;
   private final Channel channel;
-  private final RoundRobin turns;
+  private final RoundRobin turns = new RoundRobin();
   private final Duration pollInterval;
-  private final CountDownLatch stop;
+  private final CountDownLatch stop = new CountDownLatch(1);
   private final AtomicLong published = new AtomicLong();
   private LogThrottle outageLog = new LogThrottle();
   private final LogThrottle rowLog = new LogThrottle();
   private volatile boolean isHealthy;
 
-  /**
-   * @param stop ends {@link #run} after the current round
-   */
-  CellRelay(
-      Database database,
-      Cells cells,
-      String cell,
-      Channel channel,
-      Duration pollInterval,
-      CountDownLatch stop) {
+  Relay(Database database, Channel channel, Duration pollInterval) {
     this.database = database;
-    this.cell = cell;
     this.channel = channel;
-    this.turns = new RoundRobin(flow -> cells.cellOf(flow.queue(), flow.tenant()).equals(cell));
     this.pollInterval = pollInterval;
-    this.stop = stop;
   }
 
   /** Whether the database and the broker were available in the last round. */
@@ -90,6 +76,11 @@ final class CellRelay {
     } while (!stop.await(RECONNECT_MILLIS, TimeUnit.MILLISECONDS));
   }
 
+  /** Ends {@link #run} after the current round. */
+  void stop() {
+    stop.countDown();
+  }
+
   private void poll(OutboxTable table, GroupStreams streams)
       throws SQLException, InterruptedException {
     long pauseNanos = 0;
@@ -109,7 +100,7 @@ final class CellRelay {
     do {
       streams.beginRound();
       Deadline deadline = deadline();
-      hasLock = table.begin(cell);
+      hasLock = table.begin();
       List<Row> rows =
           hasLock ? turns.take(table, streams.bytesMax(), streams::isPaused) : List.of();
       if (rows.isEmpty()) {
