@@ -22,6 +22,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Runs the console examples of the documentation in the order in which a reader does, with a real
@@ -136,16 +138,17 @@ final class DocumentedSessionsIT {
               .sorted(Comparator.comparing(Path::getFileName))
               .toList();
       for (Path page : pages) {
-        if (!page.endsWith("tutorial.md") && !page.endsWith("groups.md")) {
+        if (Stream.of("tutorial.md", "groups.md", "scaling.md").noneMatch(page::endsWith)) {
           run(broker, ROOT.relativize(page).toString());
         }
       }
     }
   }
 
-  @Test
-  void shouldRunTheGuideToGroupsOnABrokerThatAllowsThem() throws IOException {
-    run(brokers.start("groups.max=8"), "docs/operations/groups.md");
+  @ParameterizedTest
+  @ValueSource(strings = {"groups.md", "scaling.md"})
+  void shouldRunTheGuidesToGroupsOnABrokerThatAllowsThem(String page) throws IOException {
+    run(brokers.start("groups.max=8"), "docs/operations/" + page);
   }
 
   private void run(Broker broker, String page) throws IOException {

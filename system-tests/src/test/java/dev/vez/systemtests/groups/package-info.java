@@ -1,4 +1,4 @@
-/** Tests of clusters with several Raft groups, in real processes. */
+/** Tests of brokers and clusters with several Raft groups. */
 @NullMarked
 package dev.vez.systemtests.groups;
 
