@@ -313,30 +313,6 @@ func (a Admin) Pause(ctx context.Context, request *vezpb.PauseRequest) (*vezpb.P
 	return response, a.call(ctx, "Pause", request, response)
 }
 
-// StartRekey starts to give the messages of a queue the tenants and shared limits that its current on_enqueue script
-// and its setting `shared_limits` choose. Use it after changing either. Replaces a rekey that is in progress.
-//
-// The broker works in small steps, and continues after restarts and leader changes. Messages keep
-// their IDs and attempts, and messages of one tenant keep their order. Running, scheduled and retrying
-// messages change when they become pending. A message for which the script fails remains as it is.
-//
-// Requires admin permission for the queue.
-//
-// NOT_FOUND: the queue does not exist.
-func (a Admin) StartRekey(ctx context.Context, request *vezpb.StartRekeyRequest) (*vezpb.RekeyProgress, error) {
-	response := &vezpb.RekeyProgress{}
-	return response, a.call(ctx, "StartRekey", request, response)
-}
-
-// GetRekeyProgress returns the progress or result of the last rekey of a queue. Requires admin permission for the
-// queue.
-//
-// NOT_FOUND: the queue does not exist.
-func (a Admin) GetRekeyProgress(ctx context.Context, request *vezpb.GetRekeyProgressRequest) (*vezpb.RekeyProgress, error) {
-	response := &vezpb.RekeyProgress{}
-	return response, a.call(ctx, "GetRekeyProgress", request, response)
-}
-
 // PreviewScript shows what an on_enqueue script would decide about messages that are in the queue. Changes nothing.
 //
 // Requires admin permission for the queue.

@@ -281,28 +281,6 @@ export interface AdminCalls {
   pause(request?: Input<PauseRequest>): Promise<PauseResponse>;
 
   /**
-   * Starts to give the messages of a queue the tenants and shared limits that its current on_enqueue script
-   * and its setting `shared_limits` choose. Use it after changing either. Replaces a rekey that is in progress.
-   *
-   * The broker works in small steps, and continues after restarts and leader changes. Messages keep
-   * their IDs and attempts, and messages of one tenant keep their order. Running, scheduled and retrying
-   * messages change when they become pending. A message for which the script fails remains as it is.
-   *
-   * Requires admin permission for the queue.
-   *
-   * NOT_FOUND: the queue does not exist.
-   */
-  startRekey(request?: Input<StartRekeyRequest>): Promise<RekeyProgress>;
-
-  /**
-   * Returns the progress or result of the last rekey of a queue. Requires admin permission for the
-   * queue.
-   *
-   * NOT_FOUND: the queue does not exist.
-   */
-  getRekeyProgress(request?: Input<GetRekeyProgressRequest>): Promise<RekeyProgress>;
-
-  /**
    * Shows what an on_enqueue script would decide about messages that are in the queue. Changes nothing.
    *
    * Requires admin permission for the queue.
@@ -1040,37 +1018,6 @@ export type PauseRequest = {
 };
 
 export type PauseResponse = {};
-
-export type StartRekeyRequest = {
-  queue: string;
-};
-
-export type RekeyProgress = {
-  /**
-   * Identifies the rekey; empty if the queue never had one.
-   */
-  id: string;
-  /**
-   * Number of messages that have changed so far.
-   */
-  changed: number;
-  /**
-   * Number of messages so far for which the script has failed.
-   */
-  failed: number;
-  /**
-   * Whether all pending messages have been examined.
-   */
-  done: boolean;
-  /**
-   * The first failures, at most 10. The list is incomplete after a restart or leader change.
-   */
-  failures: RekeyFailure[];
-};
-
-export type GetRekeyProgressRequest = {
-  queue: string;
-};
 
 export type PreviewScriptRequest = {
   queue: string;
@@ -2030,14 +1977,6 @@ export type LaneStatus = {
    * If the lane waits for the retry of its next message, the failed attempts of that message; otherwise 0.
    */
   attempts: number;
-};
-
-export type RekeyFailure = {
-  messageId: string;
-  /**
-   * Contains no message content.
-   */
-  reason: string;
 };
 
 export type ScriptPreview = {

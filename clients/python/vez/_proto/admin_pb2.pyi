@@ -431,12 +431,6 @@ class GetOverviewResponse(_message.Message):
     total_queues: int
     def __init__(self, queues: _Optional[_Iterable[_Union[QueueOverview, _Mapping]]] = ..., total_queues: _Optional[int] = ..., queues_with_problems: _Optional[int] = ..., problems: _Optional[_Iterable[_Union[Problem, _Mapping]]] = ...) -> None: ...
 
-class GetRekeyProgressRequest(_message.Message):
-    __slots__ = ["queue"]
-    QUEUE_FIELD_NUMBER: _ClassVar[int]
-    queue: str
-    def __init__(self, queue: _Optional[str] = ...) -> None: ...
-
 class GetVersionRequest(_message.Message):
     __slots__ = []
     def __init__(self) -> None: ...
@@ -901,28 +895,6 @@ class RedriveResponse(_message.Message):
     redriven: int
     def __init__(self, redriven: _Optional[int] = ...) -> None: ...
 
-class RekeyFailure(_message.Message):
-    __slots__ = ["message_id", "reason"]
-    MESSAGE_ID_FIELD_NUMBER: _ClassVar[int]
-    REASON_FIELD_NUMBER: _ClassVar[int]
-    message_id: str
-    reason: str
-    def __init__(self, message_id: _Optional[str] = ..., reason: _Optional[str] = ...) -> None: ...
-
-class RekeyProgress(_message.Message):
-    __slots__ = ["changed", "done", "failed", "failures", "id"]
-    CHANGED_FIELD_NUMBER: _ClassVar[int]
-    DONE_FIELD_NUMBER: _ClassVar[int]
-    FAILED_FIELD_NUMBER: _ClassVar[int]
-    FAILURES_FIELD_NUMBER: _ClassVar[int]
-    ID_FIELD_NUMBER: _ClassVar[int]
-    changed: int
-    done: bool
-    failed: int
-    failures: _containers.RepeatedCompositeFieldContainer[RekeyFailure]
-    id: str
-    def __init__(self, id: _Optional[str] = ..., changed: _Optional[int] = ..., failed: _Optional[int] = ..., done: bool = ..., failures: _Optional[_Iterable[_Union[RekeyFailure, _Mapping]]] = ...) -> None: ...
-
 class RetryMessagesRequest(_message.Message):
     __slots__ = ["error", "lane", "queue", "tenant"]
     ERROR_FIELD_NUMBER: _ClassVar[int]
@@ -1010,12 +982,6 @@ class SharedLimitLevel(_message.Message):
     rate: float
     tokens: float
     def __init__(self, name: _Optional[str] = ..., tokens: _Optional[float] = ..., rate: _Optional[float] = ..., burst: _Optional[float] = ...) -> None: ...
-
-class StartRekeyRequest(_message.Message):
-    __slots__ = ["queue"]
-    QUEUE_FIELD_NUMBER: _ClassVar[int]
-    queue: str
-    def __init__(self, queue: _Optional[str] = ...) -> None: ...
 
 class StopJobRequest(_message.Message):
     __slots__ = ["drop", "message_id", "queue"]

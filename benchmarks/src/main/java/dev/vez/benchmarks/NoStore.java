@@ -15,7 +15,6 @@ import dev.vez.domain.record.RecordKey;
 import dev.vez.domain.record.StateReader;
 import dev.vez.domain.record.StateRecord;
 import dev.vez.domain.record.UniqueKeyRecord;
-import dev.vez.domain.record.UnkeyedMessageRecord;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -51,11 +50,6 @@ final class NoStore implements StateReader {
       MessagePosition from,
       long untilMicros,
       int limit) {
-    return List.of();
-  }
-
-  @Override
-  public List<UnkeyedMessageRecord> readUnkeyed(QueueId queue, MessagePosition from, int limit) {
     return List.of();
   }
 

@@ -43,8 +43,6 @@ import dev.vez.protos.vez.v1.QueueScript;
 import dev.vez.protos.vez.v1.QueueState;
 import dev.vez.protos.vez.v1.Rates;
 import dev.vez.protos.vez.v1.RedriveRequest;
-import dev.vez.protos.vez.v1.RekeyFailure;
-import dev.vez.protos.vez.v1.RekeyProgress;
 import dev.vez.protos.vez.v1.Repeat;
 import dev.vez.protos.vez.v1.Scheduling;
 import dev.vez.protos.vez.v1.ScriptPreview;
@@ -453,29 +451,6 @@ final class BrokerCommandsTest {
                 .build());
     assertThat(vez("queue", "set", "orders").err()).contains("Nothing to change");
     assertThat(vez("queue", "set", "orders", "--max-per-consumer", "0").code()).isEqualTo(2);
-  }
-
-  @Test
-  void shouldWaitForTheRekeyAndReportFailures() {
-    broker.rekey =
-        RekeyProgress.newBuilder()
-            .setId("1.0")
-            .setChanged(12)
-            .setFailed(1)
-            .setDone(true)
-            .addFailures(RekeyFailure.newBuilder().setMessageId("id-7").setReason("no tenant"))
-            .build();
-
-    assertThat(vez("queue", "set", "orders", "--rekey"))
-        .isEqualTo(
-            printed(
-                """
-                Updated queue "orders": 12 messages have changed
-                The script failed for 1 messages, which are unchanged:
-                  id-7  no tenant
-                """));
-    broker.rekey = broker.rekey.toBuilder().setId("2.0").build();
-    assertThat(vez("queue", "set", "orders", "--rekey").err()).contains("has replaced this one");
   }
 
   @Test
@@ -1194,17 +1169,6 @@ final class BrokerCommandsTest {
     assertThat(run.out()).startsWith("id-a");
     assertThat(run.err())
         .matches("Warning: .*restarting; reconnecting\nReconnected to " + broker.address() + "\n");
-  }
-
-  @Test
-  void shouldFollowARekeyWhileTheBrokerRestarts() {
-    broker.rekey = RekeyProgress.newBuilder().setId("1.0").setDone(true).build();
-    broker.unavailable.set(1);
-
-    Invocation run = vez("queue", "set", "orders", "--rekey");
-
-    assertThat(run.err()).contains("trying again");
-    assertThat(run.out()).startsWith("Updated queue");
   }
 
   @Test

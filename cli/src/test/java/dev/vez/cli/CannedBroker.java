@@ -19,7 +19,6 @@ import dev.vez.protos.vez.v1.ExplainResponse;
 import dev.vez.protos.vez.v1.Failure;
 import dev.vez.protos.vez.v1.GetConfigRequest;
 import dev.vez.protos.vez.v1.GetConfigResponse;
-import dev.vez.protos.vez.v1.GetRekeyProgressRequest;
 import dev.vez.protos.vez.v1.GetStatusRequest;
 import dev.vez.protos.vez.v1.GetStatusResponse;
 import dev.vez.protos.vez.v1.GetVersionRequest;
@@ -53,14 +52,12 @@ import dev.vez.protos.vez.v1.ReceiveRequest;
 import dev.vez.protos.vez.v1.ReceiveResponse;
 import dev.vez.protos.vez.v1.RedriveRequest;
 import dev.vez.protos.vez.v1.RedriveResponse;
-import dev.vez.protos.vez.v1.RekeyProgress;
 import dev.vez.protos.vez.v1.SetConfigRequest;
 import dev.vez.protos.vez.v1.SetConfigResponse;
 import dev.vez.protos.vez.v1.SettingsView;
 import dev.vez.protos.vez.v1.SettleRequest;
 import dev.vez.protos.vez.v1.SettleResponse;
 import dev.vez.protos.vez.v1.SettleStatus;
-import dev.vez.protos.vez.v1.StartRekeyRequest;
 import dev.vez.protos.vez.v1.StopJobRequest;
 import dev.vez.protos.vez.v1.StopJobResponse;
 import dev.vez.protos.vez.v1.Target;
@@ -124,7 +121,6 @@ final class CannedBroker implements AutoCloseable {
   /** Cluster statuses to return, one per call; the last one is repeated. */
   final Queue<GetStatusResponse> clusterStatuses = new ConcurrentLinkedQueue<>();
 
-  volatile RekeyProgress rekey = RekeyProgress.getDefaultInstance();
   volatile PreviewScriptResponse previews = PreviewScriptResponse.getDefaultInstance();
 
   /** Pages of messages to return, one per call; the last one is repeated. */
@@ -137,7 +133,7 @@ final class CannedBroker implements AutoCloseable {
   /** Failure of all calls, if set. */
   volatile @Nullable Status failure;
 
-  /** Number of calls for messages or for a rekey's progress that fail as in a restart. */
+  /** Number of calls for messages that fail as in a restart. */
   final AtomicInteger unavailable = new AtomicInteger();
 
   private final Server server;
@@ -327,21 +323,6 @@ final class CannedBroker implements AutoCloseable {
     public void purgeMessages(
         PurgeMessagesRequest request, StreamObserver<PurgeMessagesResponse> to) {
       answer(request, PurgeMessagesResponse.newBuilder().setPurged(redriven).build(), to);
-    }
-
-    @Override
-    public void startRekey(StartRekeyRequest request, StreamObserver<RekeyProgress> to) {
-      answer(request, RekeyProgress.newBuilder().setId("1.0").build(), to);
-    }
-
-    @Override
-    public void getRekeyProgress(
-        GetRekeyProgressRequest request, StreamObserver<RekeyProgress> to) {
-      if (unavailable.getAndDecrement() > 0) {
-        to.onError(Status.UNAVAILABLE.asRuntimeException());
-      } else {
-        answer(request, rekey, to);
-      }
     }
 
     @Override

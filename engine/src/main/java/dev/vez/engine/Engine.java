@@ -133,7 +133,7 @@ public final class Engine {
         options.payloadCacheBytesMax(),
         catalogue,
         new QueueMetrics(ports.telemetry(), catalogue.queues()::nameOf, ports.clock()),
-        this::onServing,
+        this::pauseRedrivesIfFull,
         catalogue.config()::maxPerConsumer,
         () -> messaging,
         this::onStatus);
@@ -263,12 +263,6 @@ public final class Engine {
                     .timers()
                     .within(options.drainMillis(), adminCalls.close().thenApply(_ -> true), false))
         .thenCompose(_ -> stopped);
-  }
-
-  /** Called on the group thread whenever this node has become the leader. */
-  private void onServing() {
-    messaging.resumeRekeys();
-    pauseRedrivesIfFull();
   }
 
   private int voters() {

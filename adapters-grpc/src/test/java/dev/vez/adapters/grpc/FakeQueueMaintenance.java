@@ -13,7 +13,6 @@ import dev.vez.ports.api.Peek;
 import dev.vez.ports.api.PeekedMessages;
 import dev.vez.ports.api.Purge;
 import dev.vez.ports.api.QueueMaintenance;
-import dev.vez.ports.api.RekeyProgress;
 import dev.vez.ports.api.ScriptPreview;
 import dev.vez.ports.api.UnfinishedMembers;
 import dev.vez.ports.result.Done;
@@ -71,17 +70,6 @@ public final class FakeQueueMaintenance implements QueueMaintenance {
   public CompletionStage<Result<Long>> purge(Purge purge) {
     requests.add(purge);
     return CompletableFuture.completedStage(Result.accepted(7L));
-  }
-
-  @Override
-  public CompletionStage<Result<RekeyProgress>> startRekey(String queue) {
-    return rekeyProgress(queue);
-  }
-
-  @Override
-  public CompletionStage<Result<RekeyProgress>> rekeyProgress(String queue) {
-    return CompletableFuture.completedStage(
-        Result.accepted(new RekeyProgress("1.0", 2, 0, true, List.of())));
   }
 
   @Override

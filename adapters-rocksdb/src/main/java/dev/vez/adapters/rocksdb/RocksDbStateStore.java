@@ -26,7 +26,6 @@ import dev.vez.domain.record.MessageRecord;
 import dev.vez.domain.record.RecordKey;
 import dev.vez.domain.record.StateRecord;
 import dev.vez.domain.record.UniqueKeyRecord;
-import dev.vez.domain.record.UnkeyedMessageRecord;
 import dev.vez.ports.storage.AppliedPosition;
 import dev.vez.ports.storage.FreeDiskSpace;
 import dev.vez.ports.storage.StateStore;
@@ -243,11 +242,6 @@ final class RocksDbStateStore implements StateStore {
     return read(
         RecordKey.Type.DELAYED,
         () -> rows.delayed(queue, tenant, fromMicros, from, untilMicros, limit));
-  }
-
-  @Override
-  public List<UnkeyedMessageRecord> readUnkeyed(QueueId queue, MessagePosition from, int limit) {
-    return read(RecordKey.Type.UNKEYED, () -> rows.unkeyed(queue, from, limit));
   }
 
   @Override

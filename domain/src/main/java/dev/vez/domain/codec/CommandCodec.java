@@ -31,8 +31,6 @@ import dev.vez.domain.command.PauseDeliveries;
 import dev.vez.domain.command.PauseRedrive;
 import dev.vez.domain.command.PublishMessages;
 import dev.vez.domain.command.RaiseMachineVersion;
-import dev.vez.domain.command.RekeyMessages;
-import dev.vez.domain.command.RekeyMessages.Rekeyed;
 import dev.vez.domain.command.ReleaseLeases;
 import dev.vez.domain.command.RemoveMember;
 import dev.vez.domain.command.RequireAuthentication;
@@ -50,13 +48,11 @@ import dev.vez.domain.id.LeaseId;
 import dev.vez.domain.id.MessageId;
 import dev.vez.domain.id.MessagePosition;
 import dev.vez.domain.id.QueueId;
-import dev.vez.domain.id.SweepId;
 import dev.vez.domain.message.BatchRef;
 import dev.vez.domain.message.Bytes;
 import dev.vez.domain.message.FailedAttempt;
 import dev.vez.domain.message.LeasedMessage;
 import dev.vez.domain.message.LimitAmount;
-import dev.vez.domain.message.MessageState;
 import dev.vez.domain.message.NewMessage;
 import dev.vez.domain.message.OnConflict;
 import dev.vez.domain.message.Place;
@@ -96,7 +92,6 @@ public final class CommandCodec {
   private static final int GRANT_CREDIT = 14;
   private static final int START_SWEEP = 15;
   private static final int PAUSE_REDRIVE = 16;
-  private static final int REKEY_MESSAGES = 17;
   private static final int CANCEL_MESSAGES = 18;
   private static final int STOP_JOB = 19;
   private static final int DELETE_QUEUE = 21;
@@ -316,13 +311,6 @@ public final class CommandCodec {
         start(RUN_SCHEDULES, c.queue(), out).messages(4, c.answers(), CommandCodec::write);
         out.number(5, c.tenantBytesMax(), PublishMessages.UNLIMITED);
       }
-      case RekeyMessages c -> {
-        start(REKEY_MESSAGES, c.queue(), out).position(4, c.sweep().index(), c.sweep().ordinal());
-        out.messages(6, c.messages(), CommandCodec::write);
-        SweepCodec.write(7, c.next(), out);
-        out.flag(11, c.isLast()).number(12, c.failed());
-        out.number(13, c.tenantBytesMax(), PublishMessages.UNLIMITED);
-      }
     }
   }
 
@@ -413,15 +401,6 @@ public final class CommandCodec {
           new GrantCredit(queue(in), consumer(in), in.number(6), in.position(7, LeaseId::new));
       case START_SWEEP -> new StartSweep(queue(in), in.message(4, SweepCodec::readTask));
       case PAUSE_REDRIVE -> new PauseRedrive(queue(in), in.integer(4));
-      case REKEY_MESSAGES ->
-          new RekeyMessages(
-              queue(in),
-              in.position(4, SweepId::new),
-              in.messages(6, CommandCodec::readRekeyed),
-              SweepCodec.readCursor(7, in),
-              in.flag(11),
-              in.integer(12),
-              in.number(13, PublishMessages.UNLIMITED));
       case ACK_AND_PUBLISH ->
           new AckAndPublish(
               queue(in),
@@ -678,15 +657,6 @@ public final class CommandCodec {
     };
   }
 
-  private static void write(Rekeyed message, FieldWriter out) {
-    out.number(1, SweepCodec.numberOf(message.state())).text(2, message.earlierTenant());
-    out.position(3, message.position().index(), message.position().ordinal());
-    out.fixed(5, message.message().high()).fixed(6, message.message().low());
-    out.text(7, message.tenant()).number(8, message.weight(), 1);
-    message.sharedLimits().forEach(sharedLimit -> out.element(9, sharedLimit));
-    MessageCodec.writeAmounts(10, message.amounts(), out);
-  }
-
   private static AckReturnedMessage readNestedLateAck(FieldReader in) {
     if (in.integer(TYPE) != ACK_RETURNED_MESSAGE) {
       throw unknown();
@@ -715,25 +685,6 @@ public final class CommandCodec {
         in.constant(10, ChangeMessage.Action.values(), CommandCodec::numberOf);
     return new ChangeMessage(
         queue, message, key, position, Place.of(micros, RowKind.MESSAGE, in.text(LANE)), action);
-  }
-
-  private static Rekeyed readRekeyed(FieldReader in) {
-    MessageState state = in.constant(1, MessageState.values(), SweepCodec::numberOf);
-    String earlierTenant = in.text(2);
-    MessagePosition position = in.position(3, MessagePosition::new);
-    MessageId message = new MessageId(in.fixed(5), in.fixed(6));
-    String tenant = in.text(7);
-    int weight = in.integer(8, 1);
-    List<String> sharedLimits = in.texts(9);
-    return new Rekeyed(
-        state,
-        earlierTenant,
-        position,
-        message,
-        tenant,
-        weight,
-        sharedLimits,
-        MessageCodec.readAmounts(10, sharedLimits.size(), in));
   }
 
   private static ConfigLimits readLimits(FieldReader in) {

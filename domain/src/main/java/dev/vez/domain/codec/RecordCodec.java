@@ -51,7 +51,6 @@ import dev.vez.domain.record.SharedLimitRecord;
 import dev.vez.domain.record.StateRecord;
 import dev.vez.domain.record.TenantSettingsRecord;
 import dev.vez.domain.record.UniqueKeyRecord;
-import dev.vez.domain.record.UnkeyedMessageRecord;
 import java.util.List;
 import java.util.function.Function;
 
@@ -179,8 +178,6 @@ public final class RecordCodec {
               .text(3, tenant)
               .number(4, dueMicros)
               .position(5, position.index(), position.ordinal());
-      case RecordKey.OfUnkeyed(var queue, var position) ->
-          queue(queue, out).position(4, position.index(), position.ordinal());
       case RecordKey.OfUniqueKey(var queue, var name) -> queue(queue, out).text(3, name);
       case RecordKey.OfLane(var queue, var tenant, var lane) ->
           queue(queue, out).text(3, tenant).text(4, lane);
@@ -247,11 +244,6 @@ public final class RecordCodec {
         MessageCodec.write(r.message(), r.position(), out);
         out.end(message);
         out.number(4, numberOf(r.kind()));
-      }
-      case UnkeyedMessageRecord r -> {
-        int message = out.text(1, r.tenant()).begin(2);
-        MessageCodec.write(r.message(), r.position(), out);
-        out.end(message);
       }
       case UniqueKeyRecord r -> {
         out.fixed(1, r.message().high()).fixed(2, r.message().low()).text(3, r.tenant());
@@ -380,12 +372,6 @@ public final class RecordCodec {
               position,
               in.message(2, message -> MessageCodec.read(position, message)),
               in.constant(4, RowKind.values(), RecordCodec::numberOf));
-      case RecordKey.OfUnkeyed(var queue, var position) ->
-          new UnkeyedMessageRecord(
-              queue,
-              position,
-              in.text(1),
-              in.message(2, message -> MessageCodec.read(position, message)));
       case RecordKey.OfUniqueKey(var queue, var name) -> readUniqueKey(queue, name, in);
       case RecordKey.OfDeclaredSchedules(var queue) ->
           new DeclaredSchedulesRecord(queue, in.texts(1));

@@ -14,7 +14,6 @@ final class SweepCodec {
 
   private static final int PURGE = 1;
   private static final int REDRIVE = 2;
-  private static final int REKEY = 3;
   private static final int RETRY = 4;
   private static final int LANE_FIELD = 40;
 
@@ -25,8 +24,8 @@ final class SweepCodec {
     out.position(2, sweep.id().index(), sweep.id().ordinal());
     out.number(4, numberOf(sweep.state()));
     write(5, sweep.next(), out);
-    out.number(9, sweep.nextMicros()).number(10, sweep.changed()).number(11, sweep.failed());
-    out.number(12, sweep.endIndex()).number(14, sweep.startMicros());
+    out.number(9, sweep.nextMicros()).number(10, sweep.changed());
+    out.flag(12, sweep.isFinished()).number(14, sweep.startMicros());
   }
 
   static Sweep read(FieldReader in) {
@@ -37,8 +36,7 @@ final class SweepCodec {
         readCursor(5, in),
         in.number(9),
         in.number(10),
-        in.number(11),
-        in.number(12),
+        in.flag(12),
         in.number(14));
   }
 
@@ -72,7 +70,6 @@ final class SweepCodec {
               .optional(7, error)
               .flag(20, isForAll)
               .text(LANE_FIELD, lane);
-      case SweepTask.Rekey() -> out.number(1, REKEY);
       case SweepTask.Retry(var tenant, var lane, var error) ->
           out.number(1, RETRY).optional(2, tenant).text(3, lane).optional(7, error);
     }
@@ -95,7 +92,6 @@ final class SweepCodec {
         yield new SweepTask.Redrive(
             parent, count, tenant, in.optional(7), ratePerSecond, in.flag(20), in.text(LANE_FIELD));
       }
-      case REKEY -> new SweepTask.Rekey();
       case RETRY -> new SweepTask.Retry(in.optional(2), in.text(3), in.optional(7));
       default -> throw new RecordFormatException("unknown sweep type");
     };

@@ -4,7 +4,6 @@ package dev.vez.domain.message;
 public sealed interface Place {
 
   Place PENDING = new Pending();
-  Place UNKEYED = new Unkeyed();
 
   /** Returns the number by which records, commands and cursors encode this place. */
   long micros();
@@ -19,10 +18,7 @@ public sealed interface Place {
 
   /** Decodes {@link #micros} and {@link #kind}. */
   static Place of(long micros, RowKind kind) {
-    if (micros == PENDING.micros()) {
-      return PENDING;
-    }
-    return micros == UNKEYED.micros() ? UNKEYED : new Delayed(micros, kind);
+    return micros == PENDING.micros() ? PENDING : new Delayed(micros, kind);
   }
 
   /** Whether a message is pending there, in its flow or in a lane. */
@@ -80,17 +76,4 @@ public sealed interface Place {
    * @param kind what the row is
    */
   record Delayed(long micros, RowKind kind) implements Place {}
-
-  /** Outside its flow, until the leader has run the new script of its queue. Counts as delayed. */
-  record Unkeyed() implements Place {
-    @Override
-    public RowKind kind() {
-      return RowKind.MESSAGE;
-    }
-
-    @Override
-    public long micros() {
-      return Long.MAX_VALUE;
-    }
-  }
 }

@@ -30,11 +30,9 @@ import dev.vez.domain.queue.stats.MessagePage;
 import dev.vez.domain.queue.stats.QueueCondition;
 import dev.vez.domain.queue.stats.QueueCounts;
 import dev.vez.domain.queue.stats.QueueLoad;
-import dev.vez.domain.queue.stats.RekeyPage;
 import dev.vez.domain.queue.stats.TokenBucketLevel;
 import dev.vez.domain.record.FlowRecord;
 import dev.vez.domain.record.LeaseRecord;
-import dev.vez.domain.record.Sweep;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -169,7 +167,7 @@ public final class QueueQueries {
         .orElse(0L);
   }
 
-  /** Like {@link #messages}, for one kind of delayed rows. May also return unkeyed messages. */
+  /** Like {@link #messages}, for one kind of delayed rows. */
   public Optional<MessagePage> delayed(
       QueueId id, DelayedKind kind, @Nullable String onlyTenant, MessageCursor from, int max) {
     return queue(id)
@@ -276,30 +274,6 @@ public final class QueueQueries {
     SortedMap<QueueId, QueueLoad> loads = new TreeMap<>();
     group.queues().forEach(queue -> loads.put(queue.id, estimator.of(queue)));
     return loads;
-  }
-
-  /**
-   * Returns the next messages for which a rekey of the queue needs verdicts, or empty if it needs
-   * none.
-   *
-   * @param max maximum number of messages of each state, 1 or greater
-   */
-  public Optional<RekeyPage> nextToRekey(QueueId id, int max) {
-    return queue(id)
-        .map(queue -> parts.messageBrowser.nextToRekey(queue, parts.catalogueIndex, max));
-  }
-
-  /** Returns the queues for which {@link #nextToRekey} is not empty. */
-  public List<QueueId> queuesToRekey() {
-    return group.queues().stream()
-        .map(queue -> queue.id)
-        .filter(id -> nextToRekey(id, 1).isPresent())
-        .toList();
-  }
-
-  /** Returns the progress or result of the last rekey of a queue. */
-  public Optional<Sweep> rekey(QueueId id) {
-    return queue(id).map(queue -> queue.sweeps.lastRekey());
   }
 
   /** Returns the levels of the first {@code max} token buckets at the current log time, by name. */

@@ -27,7 +27,6 @@ import dev.vez.domain.command.PauseDeliveries;
 import dev.vez.domain.command.PauseRedrive;
 import dev.vez.domain.command.PublishMessages;
 import dev.vez.domain.command.RaiseMachineVersion;
-import dev.vez.domain.command.RekeyMessages;
 import dev.vez.domain.command.ReleaseLeases;
 import dev.vez.domain.command.RunSchedules;
 import dev.vez.domain.command.SetClockOffset;
@@ -304,7 +303,6 @@ public class QueueStateMachine implements StateMachine {
       case StartSweep c -> startSweep(c);
       case PauseDeliveries c -> parts.lanes.pause(c);
       case PauseRedrive c -> parts.sweeps.pause(c);
-      case RekeyMessages c -> parts.rekeys.apply(c);
       case CancelMessages c -> parts.publications.cancel(c);
       case ChangeMessage c -> parts.messageChanges.apply(c);
       case ChangeBatch c -> parts.batchChanges.apply(c);

@@ -34,7 +34,6 @@ import dev.vez.domain.queue.state.GroupState;
 import dev.vez.domain.queue.state.MessageCache;
 import dev.vez.domain.queue.state.MessageQueue;
 import dev.vez.domain.queue.sweep.MessageBrowser;
-import dev.vez.domain.queue.sweep.Rekeys;
 import dev.vez.domain.queue.sweep.Sweeps;
 import dev.vez.domain.record.StateReader;
 
@@ -72,7 +71,6 @@ final class QueueStateMachineParts {
   final DeficitRoundRobin roundRobin;
   final MessageBrowser messageBrowser;
   final Sweeps sweeps;
-  final Rekeys rekeys;
   final BatchChanges batchChanges;
   final MessageChanges messageChanges;
   final ScheduleDeclarations scheduleDeclarations;
@@ -126,7 +124,6 @@ final class QueueStateMachineParts {
         new DeficitRoundRobin(group, backlog, lanes, waiting, leases, throttler, workerTime);
     messageBrowser = new MessageBrowser(group);
     sweeps = new Sweeps(group, messageBrowser, waiting, deadLetters, leases, settlements);
-    rekeys = new Rekeys(group, waiting);
     batchChanges =
         new BatchChanges(group, waiting, claims, batchMembers, followUps, publications, results);
     messageChanges =
@@ -205,6 +202,5 @@ final class QueueStateMachineParts {
     group.flush();
     limitTable.flush();
     idempotencyKeys.flush();
-    waiting.endEntry();
   }
 }

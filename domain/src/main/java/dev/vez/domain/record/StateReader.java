@@ -47,12 +47,6 @@ public interface StateReader {
       long untilMicros,
       int limit);
 
-  /**
-   * Returns at most {@code limit} messages of a queue that are waiting to be rekeyed, in order of
-   * position, starting at {@code from} (inclusive).
-   */
-  List<UnkeyedMessageRecord> readUnkeyed(QueueId queue, MessagePosition from, int limit);
-
   /** Returns the record of a unique key, if a message has it. */
   Optional<UniqueKeyRecord> readUniqueKey(QueueId queue, String uniqueKey);
 

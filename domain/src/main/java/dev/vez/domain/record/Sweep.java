@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Progress or result of an operation that scans the messages of a queue in bounded steps: a purge,
- * redrive or rekey. The record of the queue contains the last one of each kind, so that it survives
+ * retry or redrive. The record of the queue contains the last one of each kind, so that it survives
  * restarts and new leaders.
  *
  * @param task what it does with the messages
@@ -17,8 +17,7 @@ import org.jspecify.annotations.Nullable;
  * @param next cursor of the first message that was not examined yet
  * @param nextMicros log time in microseconds before which it does not continue
  * @param changed number of messages that it has changed, moved or removed
- * @param failed number of messages that it could not change
- * @param endIndex log index at which it finished, 0 if it is in progress
+ * @param isFinished whether it has examined all messages
  * @param startMicros log time in microseconds at which it started
  */
 public record Sweep(
@@ -28,18 +27,17 @@ public record Sweep(
     MessageCursor next,
     long nextMicros,
     long changed,
-    long failed,
-    long endIndex,
+    boolean isFinished,
     long startMicros) {
 
   /** Creates a sweep that has not examined any message. */
   public Sweep(SweepTask task, SweepId id, MessageState state, long startMicros) {
-    this(task, id, state, MessageCursor.START, startMicros, 0, 0, 0, startMicros);
+    this(task, id, state, MessageCursor.START, startMicros, 0, false, startMicros);
   }
 
   /** Whether it is in progress. */
   public boolean isRunning() {
-    return endIndex == 0;
+    return !isFinished;
   }
 
   /** The only tenant affected; null for all. */
@@ -62,40 +60,24 @@ public record Sweep(
   }
 
   /** Returns a copy that has changed more messages and continues elsewhere. */
-  public Sweep advanced(MessageCursor newNext, long newlyChanged, long newlyFailed) {
+  public Sweep advanced(MessageCursor newNext, long newlyChanged) {
     return new Sweep(
-        task,
-        id,
-        state,
-        newNext,
-        nextMicros,
-        changed + newlyChanged,
-        failed + newlyFailed,
-        endIndex,
-        startMicros);
+        task, id, state, newNext, nextMicros, changed + newlyChanged, isFinished, startMicros);
   }
 
   /** Returns a copy that continues with the first message of another state. */
   public Sweep continuedWith(MessageState newState) {
     return new Sweep(
-        task,
-        id,
-        newState,
-        MessageCursor.START,
-        nextMicros,
-        changed,
-        failed,
-        endIndex,
-        startMicros);
+        task, id, newState, MessageCursor.START, nextMicros, changed, isFinished, startMicros);
   }
 
   /** Returns a copy that does not continue before this log time in microseconds. */
   public Sweep restingUntil(long micros) {
-    return new Sweep(task, id, state, next, micros, changed, failed, endIndex, startMicros);
+    return new Sweep(task, id, state, next, micros, changed, isFinished, startMicros);
   }
 
   /** Returns a copy that has finished, without what only a running sweep needs. */
-  public Sweep finished(long index) {
+  public Sweep finished() {
     return new Sweep(
         task.withoutTexts(),
         id,
@@ -103,8 +85,7 @@ public record Sweep(
         MessageCursor.START,
         nextMicros,
         changed,
-        failed,
-        index,
+        true,
         startMicros);
   }
 }

@@ -152,13 +152,6 @@ public sealed interface SweepTask {
   }
 
   /**
-   * Gives messages the tenants, weights and shared limits of the queue's current {@code on_enqueue}
-   * script and settings. The leader runs the script and proposes the output. Replaces a rekey that
-   * is in progress.
-   */
-  record Rekey() implements SweepTask {}
-
-  /**
    * Ends the retry delays of failed messages: it makes delayed ones pending, and ends the pauses
    * that hold back pending ones if the queue keeps the order.
    */

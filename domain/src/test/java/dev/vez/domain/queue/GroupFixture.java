@@ -32,7 +32,6 @@ import dev.vez.domain.message.DelayedCounts;
 import dev.vez.domain.message.FailedAttempt;
 import dev.vez.domain.message.LeasedMessage;
 import dev.vez.domain.message.NewMessage;
-import dev.vez.domain.message.Place;
 import dev.vez.domain.message.WorkReport;
 import dev.vez.domain.queue.stats.QueueCounts;
 import dev.vez.domain.record.DelayedMessageRecord;
@@ -43,7 +42,6 @@ import dev.vez.domain.record.IdempotencyKeyRecord;
 import dev.vez.domain.record.LeaseRecord;
 import dev.vez.domain.record.MessageRecord;
 import dev.vez.domain.record.QueueRecord;
-import dev.vez.domain.record.UnkeyedMessageRecord;
 import dev.vez.domain.statemachine.ApplyResult;
 import dev.vez.domain.statemachine.LogEntry;
 import dev.vez.domain.statemachine.Proposal;
@@ -54,7 +52,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /** A group with its store. Applies entries and checks the invariants after each of them. */
 public final class GroupFixture {
@@ -347,23 +344,14 @@ public final class GroupFixture {
             .collect(
                 Collectors.groupingBy(l -> l.queue() + " " + l.tenant(), Collectors.counting()));
     Map<String, Long> delayed =
-        Stream.concat(
-                store.all(DelayedMessageRecord.class).stream()
-                    .map(d -> d.queue() + " " + d.tenant()),
-                store.all(UnkeyedMessageRecord.class).stream()
-                    .map(u -> u.queue() + " " + u.tenant()))
-            .collect(Collectors.groupingBy(each -> each, Collectors.counting()));
+        store.all(DelayedMessageRecord.class).stream()
+            .collect(
+                Collectors.groupingBy(d -> d.queue() + " " + d.tenant(), Collectors.counting()));
     Map<String, DelayedCounts> kinds = new HashMap<>();
     for (DelayedMessageRecord row : store.all(DelayedMessageRecord.class)) {
       kinds.merge(
           row.queue() + " " + row.tenant(),
           DelayedCounts.NONE.plus(row.place(), row.message(), 1),
-          DelayedCounts::plus);
-    }
-    for (UnkeyedMessageRecord row : store.all(UnkeyedMessageRecord.class)) {
-      kinds.merge(
-          row.queue() + " " + row.tenant(),
-          DelayedCounts.NONE.plus(Place.UNKEYED, row.message(), 1),
           DelayedCounts::plus);
     }
     for (FlowRecord flow : store.all(FlowRecord.class)) {

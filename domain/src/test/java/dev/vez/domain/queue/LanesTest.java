@@ -432,17 +432,6 @@ class LanesTest {
   }
 
   @Test
-  void shouldLeaveMessagesWithALaneOutOfARekey() {
-    publish("a1", "a2", "-1");
-
-    group.apply(new StartSweep(QUEUE, new SweepTask.Rekey()));
-
-    assertThat(group.machine.queries().nextToRekey(QUEUE, 10).orElseThrow().messages())
-        .extracting(each -> labelOf(each.message()))
-        .containsExactly("-1");
-  }
-
-  @Test
   void shouldListLanesInPages() {
     publish("a1", "a2", "b1", "c1");
 

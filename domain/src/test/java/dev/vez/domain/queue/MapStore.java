@@ -19,7 +19,6 @@ import dev.vez.domain.record.RecordKey;
 import dev.vez.domain.record.StateReader;
 import dev.vez.domain.record.StateRecord;
 import dev.vez.domain.record.UniqueKeyRecord;
-import dev.vez.domain.record.UnkeyedMessageRecord;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.EnumMap;
@@ -155,16 +154,6 @@ public final class MapStore implements StateReader {
   }
 
   @Override
-  public List<UnkeyedMessageRecord> readUnkeyed(QueueId queue, MessagePosition from, int limit) {
-    RecordKey start = new RecordKey.OfUnkeyed(queue, from);
-    return of(RecordKey.Type.UNKEYED).tailMap(SortKey.of(start), true).values().stream()
-        .map(UnkeyedMessageRecord.class::cast)
-        .takeWhile(unkeyed -> unkeyed.queue().equals(queue))
-        .limit(limit)
-        .toList();
-  }
-
-  @Override
   public Optional<LaneRecord> readLane(QueueId queue, String tenant, String lane) {
     laneReads++;
     return Optional.ofNullable((LaneRecord) find(new RecordKey.OfLane(queue, tenant, lane)));
@@ -269,7 +258,6 @@ public final class MapStore implements StateReader {
       case RecordKey.OfConsumer k -> k.queue();
       case RecordKey.OfDigest k -> k.queue();
       case RecordKey.OfDelayed k -> k.queue();
-      case RecordKey.OfUnkeyed k -> k.queue();
       case RecordKey.OfUniqueKey k -> k.queue();
       case RecordKey.OfLanes k -> k.queue();
       case RecordKey.OfFailure k -> k.queue();
@@ -315,7 +303,6 @@ public final class MapStore implements StateReader {
           RecordKey.OfConsumer _,
           RecordKey.OfDigest _,
           RecordKey.OfGroup _,
-          RecordKey.OfUnkeyed _,
           RecordKey.OfFailure _,
           RecordKey.OfKeyDeadline _,
           RecordKey.OfDeclaredSchedules _,
@@ -335,7 +322,6 @@ public final class MapStore implements StateReader {
       case RecordKey.OfConsumer k -> k.consumer().term();
       case RecordKey.OfMember k -> k.nodeId();
       case RecordKey.OfDelayed k -> k.dueMicros();
-      case RecordKey.OfUnkeyed k -> k.position().index();
       case RecordKey.OfLaneMessage k -> k.position().index();
       case RecordKey.OfKeyCheck k -> k.checkMicros();
       case RecordKey.OfFailure k -> k.published().index();
@@ -368,7 +354,6 @@ public final class MapStore implements StateReader {
       case RecordKey.OfLease k -> k.lease().ordinal();
       case RecordKey.OfConsumer k -> k.consumer().number();
       case RecordKey.OfDelayed k -> k.position().index() * 1_000_000L + k.position().ordinal();
-      case RecordKey.OfUnkeyed k -> k.position().ordinal();
       case RecordKey.OfLaneMessage k -> k.position().ordinal();
       case RecordKey.OfFailure k -> k.published().ordinal();
       case RecordKey.OfMember _,

@@ -27,7 +27,6 @@ import dev.vez.domain.record.PayloadRecord;
 import dev.vez.domain.record.QueueRecord;
 import dev.vez.domain.record.Sweep;
 import dev.vez.domain.record.SweepTask;
-import dev.vez.domain.record.UnkeyedMessageRecord;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -102,9 +101,6 @@ final class MessageLedger {
     }
     for (DelayedMessageRecord r : store.all(DelayedMessageRecord.class)) {
       places.add(new Seen(r.queue(), r.tenant(), r.position(), r.message(), r.isDeadLetter()));
-    }
-    for (UnkeyedMessageRecord r : store.all(UnkeyedMessageRecord.class)) {
-      places.add(new Seen(r.queue(), r.tenant(), r.position(), r.message(), false));
     }
     Map<MessageId, Seen> now = new HashMap<>();
     for (Seen seen : places) {

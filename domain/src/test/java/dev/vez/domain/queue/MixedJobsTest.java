@@ -22,7 +22,6 @@ import dev.vez.domain.command.ExtendLease;
 import dev.vez.domain.command.NackVerdict;
 import dev.vez.domain.command.PauseDeliveries;
 import dev.vez.domain.command.PublishMessages;
-import dev.vez.domain.command.RekeyMessages;
 import dev.vez.domain.command.ReleaseLeases;
 import dev.vez.domain.command.RunSchedules;
 import dev.vez.domain.command.StartSweep;
@@ -49,7 +48,6 @@ import dev.vez.domain.message.Recurrence;
 import dev.vez.domain.message.WorkReport;
 import dev.vez.domain.queue.stats.JobStatus;
 import dev.vez.domain.queue.stats.MessageView;
-import dev.vez.domain.queue.stats.RekeyPage;
 import dev.vez.domain.record.DelayedMessageRecord;
 import dev.vez.domain.record.GroupRecord;
 import dev.vez.domain.record.KeyState;
@@ -61,7 +59,6 @@ import dev.vez.domain.record.QueueRecord;
 import dev.vez.domain.record.StateRecord;
 import dev.vez.domain.record.SweepTask;
 import dev.vez.domain.record.UniqueKeyRecord;
-import dev.vez.domain.record.UnkeyedMessageRecord;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -233,8 +230,7 @@ class MixedJobsTest {
         case 9 ->
             new PauseDeliveries(
                 QUEUE, any(tenants), any(List.of("", "lane")), millis(), Long.MAX_VALUE);
-        case 10, 11 -> rekey();
-        case 12, 13, 14, 15 ->
+        case 10, 11, 12, 13, 14, 15 ->
             new AttachConsumer(QUEUE, new ConsumerId(1, random.nextInt(1, 1 << 30)), 1);
         case 16 ->
             new ChangeBatch(QUEUE, any(NAMES), null, any(List.of(ChangeBatch.Action.values())));
@@ -259,8 +255,7 @@ class MixedJobsTest {
               new SweepTask.Purge(null, Long.MAX_VALUE),
               new SweepTask.Purge(tenants.getFirst(), Long.MAX_VALUE, false, "lane"),
               SweepTask.Purge.cancelling(any(tenants)),
-              SweepTask.Purge.resetting(),
-              new SweepTask.Rekey()));
+              SweepTask.Purge.resetting()));
     }
 
     private Command settlement(LeaseRecord lease) {
@@ -329,34 +324,11 @@ class MixedJobsTest {
           any(List.of(ChangeMessage.Action.values())));
     }
 
-    private Command rekey() {
-      RekeyPage page = queries().nextToRekey(QUEUE, 4).orElse(null);
-      if (page == null) {
-        return new Tick();
-      }
-      List<RekeyMessages.Rekeyed> verdicts = new ArrayList<>();
-      for (MessageView it : page.messages()) {
-        verdicts.add(
-            new RekeyMessages.Rekeyed(
-                it.state(),
-                it.tenant(),
-                it.position(),
-                it.message().id(),
-                any(tenants),
-                1,
-                List.of(),
-                List.of()));
-      }
-      return new RekeyMessages(
-          QUEUE, page.sweep(), verdicts, page.next(), page.isLast(), 0, Long.MAX_VALUE);
-    }
-
     /** Each name leads to its row, and each batch counts the members that remain. */
     private void checkNames() {
       List<MessageMetadata> all = new ArrayList<>();
       group.store.all(MessageRecord.class).forEach(it -> all.add(it.message()));
       group.store.all(LaneMessageRecord.class).forEach(it -> all.add(it.message()));
-      group.store.all(UnkeyedMessageRecord.class).forEach(it -> all.add(it.message()));
       group.store.all(DelayedMessageRecord.class).forEach(it -> all.add(it.message()));
       List<UniqueKeyRecord> names = group.store.all(UniqueKeyRecord.class);
       for (MessageMetadata row : all) {

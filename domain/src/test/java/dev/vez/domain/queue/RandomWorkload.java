@@ -17,7 +17,6 @@ import dev.vez.domain.command.NackVerdict;
 import dev.vez.domain.command.PauseDeliveries;
 import dev.vez.domain.command.PauseRedrive;
 import dev.vez.domain.command.PublishMessages;
-import dev.vez.domain.command.RekeyMessages;
 import dev.vez.domain.command.ReleaseLeases;
 import dev.vez.domain.command.StartSweep;
 import dev.vez.domain.command.Tick;
@@ -41,8 +40,6 @@ import dev.vez.domain.message.Place;
 import dev.vez.domain.message.Publication;
 import dev.vez.domain.message.RetryKey;
 import dev.vez.domain.message.WorkReport;
-import dev.vez.domain.queue.stats.MessageView;
-import dev.vez.domain.queue.stats.RekeyPage;
 import dev.vez.domain.record.DelayedMessageRecord;
 import dev.vez.domain.record.LaneMessageRecord;
 import dev.vez.domain.record.MessageRecord;
@@ -132,38 +129,6 @@ final class RandomWorkload {
       commands.add(queues.isEmpty() ? createQueue() : draw());
     }
     return commands;
-  }
-
-  /** Returns verdicts for the messages that a queue wants to rekey, as a leader does. */
-  List<Command> rekey(QueueStateMachine machine) {
-    List<Command> commands = new ArrayList<>();
-    for (QueueId queue : machine.queries().queuesToRekey()) {
-      if (random.nextInt(3) > 0) {
-        RekeyPage page = machine.queries().nextToRekey(queue, 1 + random.nextInt(5)).orElseThrow();
-        commands.add(
-            new RekeyMessages(
-                queue,
-                page.sweep(),
-                page.messages().stream().map(this::rekeyed).toList(),
-                page.next(),
-                page.isLast(),
-                0,
-                keyBytesMax()));
-      }
-    }
-    return commands;
-  }
-
-  private RekeyMessages.Rekeyed rekeyed(MessageView view) {
-    return new RekeyMessages.Rekeyed(
-        view.state(),
-        view.tenant(),
-        view.position(),
-        view.message().id(),
-        "key" + random.nextInt(keys),
-        1 + random.nextInt(4),
-        random.nextInt(3) == 0 ? List.of(anyBucket()) : List.of(),
-        List.of());
   }
 
   void feed(ApplyResult applied) {
@@ -276,11 +241,7 @@ final class RandomWorkload {
     } else if (die < 98) {
       return DirectChange.of(setting());
     } else if (die < 99) {
-      return switch (random.nextInt(5)) {
-        case 0 -> purge();
-        case 1 -> new StartSweep(anyQueue(), new SweepTask.Rekey());
-        default -> redrive();
-      };
+      return random.nextInt(4) == 0 ? purge() : redrive();
     } else if (die == 100) {
       return DirectChange.of(new CatalogueChange.RemoveRate(anyBucket()));
     } else if (die > 100) {

@@ -37,7 +37,6 @@ import dev.vez.domain.record.FlowRecord;
 import dev.vez.domain.record.PayloadRecord;
 import dev.vez.domain.record.SweepTask;
 import dev.vez.domain.record.UniqueKeyRecord;
-import dev.vez.domain.record.UnkeyedMessageRecord;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -114,15 +113,6 @@ class RepairsTest {
     tick(10);
 
     assertThat(group.takeDeliveredKeys()).containsExactly("b");
-  }
-
-  @Test
-  void shouldRekeyARetriedJobBeforeItsDelivery() {
-    fail(job("a", ""), LATER, "timeout");
-    group.apply(new StartSweep(QUEUE, new SweepTask.Rekey()));
-
-    assertThat(sweep(QUEUE, RETRY_ALL)).isOne();
-    assertThat(group.store.all(UnkeyedMessageRecord.class)).hasSize(1);
   }
 
   @ParameterizedTest

@@ -3,7 +3,6 @@ package dev.vez.domain.queue;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.vez.domain.codec.StateDigest;
-import dev.vez.domain.command.BecomeLeader;
 import dev.vez.domain.command.Command;
 import dev.vez.domain.config.GroupSettings;
 import dev.vez.domain.effect.Deliver;
@@ -13,7 +12,6 @@ import dev.vez.domain.statemachine.ApplyResult;
 import dev.vez.domain.statemachine.LogEntry;
 import dev.vez.domain.statemachine.Proposal;
 import java.util.List;
-import java.util.stream.Stream;
 import net.jqwik.api.Example;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
@@ -56,7 +54,7 @@ class StateProperties {
         assertThat(StateDigest.recount(reopened.store)).isEqualTo(kept.machine.digest());
       }
       workload.feed(expected);
-      commands = next(workload, kept.machine);
+      commands = workload.next();
     }
   }
 
@@ -86,17 +84,8 @@ class StateProperties {
                   new Proposal(workload.term, index, workload.nowMicros, commands)));
       ledger.check(index, commands, applied.outcomes(), replica.store);
       workload.feed(applied);
-      commands = next(workload, replica.machine);
+      commands = workload.next();
     }
-  }
-
-  /** Verdicts of a leader may arrive together with other commands, before or after them. */
-  private static List<Command> next(RandomWorkload workload, QueueStateMachine machine) {
-    List<Command> verdicts = workload.rekey(machine);
-    List<Command> others = workload.next();
-    return others.getFirst() instanceof BecomeLeader
-        ? others
-        : Stream.concat(others.stream(), verdicts.stream()).toList();
   }
 
   private static List<Effect> deliveries(ApplyResult applied) {

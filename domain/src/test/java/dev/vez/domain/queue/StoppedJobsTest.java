@@ -17,7 +17,6 @@ import dev.vez.domain.command.FailLeases;
 import dev.vez.domain.command.KeepLeases;
 import dev.vez.domain.command.NackVerdict;
 import dev.vez.domain.command.PublishMessages;
-import dev.vez.domain.command.RekeyMessages;
 import dev.vez.domain.command.ReleaseLeases;
 import dev.vez.domain.command.StartSweep;
 import dev.vez.domain.command.StopJob;
@@ -32,7 +31,6 @@ import dev.vez.domain.id.QueueId;
 import dev.vez.domain.message.FailedAttempt;
 import dev.vez.domain.message.LeasedMessage;
 import dev.vez.domain.message.Publication;
-import dev.vez.domain.queue.stats.RekeyPage;
 import dev.vez.domain.record.LeaseRecord;
 import dev.vez.domain.record.PayloadRecord;
 import dev.vez.domain.record.SweepTask;
@@ -197,43 +195,6 @@ class StoppedJobsTest {
     assertThat(group.store.all(LeaseRecord.class)).filteredOn(LeaseRecord::isLast).hasSize(4 + 1);
     finishCancellation();
     assertThat(group.store.all(LeaseRecord.class)).hasSize(20).allMatch(LeaseRecord::isLast);
-  }
-
-  @Test
-  void shouldNotCancelOlderMessagesThatARekeyMovesToTheTenant() {
-    group.apply(group.publish("b", "b"), group.publishMany("a", 1, 12));
-    group.apply(new StartSweep(QUEUE, new SweepTask.Rekey()));
-    RekeyPage page = group.machine.queries().nextToRekey(QUEUE, 100).orElseThrow();
-    RekeyMessages allToA =
-        new RekeyMessages(
-            QUEUE,
-            page.sweep(),
-            page.messages().stream()
-                .map(
-                    view ->
-                        new RekeyMessages.Rekeyed(
-                            view.state(),
-                            view.tenant(),
-                            view.position(),
-                            view.message().id(),
-                            "a",
-                            1,
-                            List.of(),
-                            List.of()))
-                .toList(),
-            page.next(),
-            page.isLast(),
-            0,
-            PublishMessages.UNLIMITED);
-
-    group.apply(CANCEL_ALL, allToA);
-    assertThat(finishCancellation()).isEqualTo(12);
-    group.apply(allToA);
-
-    group.attach(100);
-    List<Deliver> moved = group.takeDelivered();
-    assertThat(moved).extracting(Deliver::tenant).containsExactly("a", "a");
-    assertThat(moved).noneMatch(each -> extend(each).isStopped());
   }
 
   /** Starts a job of the tenant "a" with the name "name". Its worker takes no further message. */

@@ -15,7 +15,6 @@ import dev.vez.ports.api.Peek;
 import dev.vez.ports.api.PeekedMessages;
 import dev.vez.ports.api.Purge;
 import dev.vez.ports.api.QueueMaintenance;
-import dev.vez.ports.api.RekeyProgress;
 import dev.vez.ports.api.RequiredRole;
 import dev.vez.ports.api.ScriptPreview;
 import dev.vez.ports.api.UnfinishedMembers;
@@ -158,22 +157,6 @@ record CheckedQueueMaintenance(
         caller,
         permissions -> QueuePermission.check(permissions, Grant.Kind.ADMIN, queue),
         () -> maintenance.pause(queue, tenant, lane, millis));
-  }
-
-  @Override
-  public CompletionStage<Result<RekeyProgress>> startRekey(String queue) {
-    return access.run(
-        caller,
-        permissions -> QueuePermission.check(permissions, Grant.Kind.ADMIN, queue),
-        () -> maintenance.startRekey(queue));
-  }
-
-  @Override
-  public CompletionStage<Result<RekeyProgress>> rekeyProgress(String queue) {
-    return access.run(
-        caller,
-        permissions -> QueuePermission.check(permissions, Grant.Kind.ADMIN, queue),
-        () -> maintenance.rekeyProgress(queue));
   }
 
   @Override

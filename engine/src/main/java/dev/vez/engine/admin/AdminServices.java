@@ -64,8 +64,7 @@ public record AdminServices(
     return new AdminServices(
         new QueueAdminService(
             calls, group, limits, options, replicas, settings, disk, clock, executor),
-        new QueueMaintenanceService(
-            calls, group, limits, compiler, messaging::rekeyFailures, clock, executor),
+        new QueueMaintenanceService(calls, group, limits, compiler, clock, executor),
         settings,
         new ConfigService(calls, group, coordinator, settings, options.config()),
         new CheckpointService(calls, group, stores, clock, timers, executor));

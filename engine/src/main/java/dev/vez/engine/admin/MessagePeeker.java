@@ -355,8 +355,7 @@ final class MessagePeeker {
     private PeekedMessage shown(MessageView view, StoredMessage stored, Found found) {
       MessageId id = view.message().id();
       JobStatus status = found.statuses.getOrDefault(id, JobStatus.UNKNOWN);
-      // Messages that are waiting for a rekey have no due time.
-      boolean hasEnd = view.state() != MessageState.PENDING && view.untilMicros() != Long.MAX_VALUE;
+      boolean hasEnd = view.state() != MessageState.PENDING;
       MessageTraits traits = view.message().traits();
       FailedAttempt failure = stored.failure();
       return new PeekedMessage(

@@ -6,8 +6,6 @@ import dev.vez.domain.command.ChangeMessage;
 import dev.vez.domain.command.ChangeSchedule;
 import dev.vez.domain.effect.TenantErased;
 import dev.vez.domain.id.MessageId;
-import dev.vez.domain.id.QueueId;
-import dev.vez.domain.id.SweepId;
 import dev.vez.domain.queue.stats.LanePage;
 import dev.vez.domain.record.SweepTask;
 import dev.vez.engine.admission.AdminCalls;
@@ -21,7 +19,6 @@ import dev.vez.ports.api.Peek;
 import dev.vez.ports.api.PeekedMessages;
 import dev.vez.ports.api.Purge;
 import dev.vez.ports.api.QueueMaintenance;
-import dev.vez.ports.api.RekeyProgress;
 import dev.vez.ports.api.ScriptPreview;
 import dev.vez.ports.api.UnfinishedMembers;
 import dev.vez.ports.hooks.HookCompiler;
@@ -29,11 +26,9 @@ import dev.vez.ports.result.Done;
 import dev.vez.ports.result.Rejection;
 import dev.vez.ports.result.Result;
 import dev.vez.ports.runtime.Clock;
-import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
-import java.util.function.BiFunction;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -51,10 +46,9 @@ public final class QueueMaintenanceService implements QueueMaintenance {
   private final MessagePeeker peeker;
   private final PurgeService purging;
   private final LaneService lanes;
-  private final RekeyService rekeying;
+  private final ScriptPreviewService previews;
 
   /**
-   * @param rekeyFailures returns the first failures of a rekey
    * @param executor may run scripts
    */
   public QueueMaintenanceService(
@@ -62,7 +56,6 @@ public final class QueueMaintenanceService implements QueueMaintenance {
       QueueGroup group,
       RequestLimits limits,
       HookCompiler compiler,
-      BiFunction<QueueId, SweepId, List<RekeyProgress.Failure>> rekeyFailures,
       Clock clock,
       Executor executor) {
     this.calls = calls;
@@ -72,7 +65,7 @@ public final class QueueMaintenanceService implements QueueMaintenance {
     this.peeker = new MessagePeeker(group);
     this.purging = new PurgeService(group, clock);
     this.lanes = new LaneService(queueCalls, group, limits, clock);
-    this.rekeying = new RekeyService(group, rekeyFailures, compiler, executor);
+    this.previews = new ScriptPreviewService(group, compiler, executor);
   }
 
   @Override
@@ -198,25 +191,13 @@ public final class QueueMaintenanceService implements QueueMaintenance {
   }
 
   @Override
-  public CompletionStage<Result<RekeyProgress>> startRekey(String queue) {
-    return calls.admit(
-        RequestValidator.existingQueue("queue", queue), answer -> rekeying.start(queue, answer));
-  }
-
-  @Override
-  public CompletionStage<Result<RekeyProgress>> rekeyProgress(String queue) {
-    return calls.admit(
-        RequestValidator.existingQueue("queue", queue), answer -> rekeying.progress(queue, answer));
-  }
-
-  @Override
   public CompletionStage<Result<ScriptPreview.Sample>> previewScript(
       String queue, String onEnqueueScript, boolean isRestricted) {
     Rejection problem = RequestValidator.existingQueue("queue", queue);
     return calls.admit(
         problem == null ? checks.script("on_enqueue_script", onEnqueueScript) : problem,
         answer ->
-            read(answer, () -> rekeying.preview(queue, onEnqueueScript, isRestricted, answer)));
+            read(answer, () -> previews.preview(queue, onEnqueueScript, isRestricted, answer)));
   }
 
   /** Runs a call that reads the contents of messages, now or when earlier ones have ended. */

@@ -16,7 +16,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 
 /**
- * Starts a purge, retry, redrive or rekey.
+ * Starts a purge, retry or redrive.
  *
  * @param <T> type of the result when it has started
  */
@@ -67,7 +67,6 @@ final class SweepRequest<T> extends PendingRequest<T> {
                     case SweepTask.Purge _ -> "purge";
                     case SweepTask.Retry _ -> "retry";
                     case SweepTask.Redrive _ -> "redrive";
-                    case SweepTask.Rekey _ -> "rekey";
                   },
                   queue.name()));
       case CommandOutcome.QueueNotFound() -> refused(new Rejection.QueueNotFound(queue.name()));

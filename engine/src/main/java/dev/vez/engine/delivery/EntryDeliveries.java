@@ -8,7 +8,6 @@ import dev.vez.domain.effect.Effect;
 import dev.vez.domain.effect.JobStopped;
 import dev.vez.domain.effect.LeaseOverdue;
 import dev.vez.domain.effect.MessagesDropped;
-import dev.vez.domain.effect.RekeyNeeded;
 import dev.vez.domain.effect.ScheduleDue;
 import dev.vez.domain.effect.ScheduleTick;
 import dev.vez.domain.effect.SchedulingRounds;
@@ -79,7 +78,6 @@ record EntryDeliveries(List<Step> steps, Map<MessagePosition, Bytes> readAhead) 
         case ScheduleTick _ -> {} // Handled by the group thread.
         case SweepFinished _,
             TenantErased _,
-            RekeyNeeded _,
             ScheduleDue _,
             DeadLetterQueueMissing _,
             MessagesDropped _,

@@ -6,7 +6,6 @@ import dev.vez.domain.command.KeepLeases;
 import dev.vez.domain.command.ReleaseLeases;
 import dev.vez.domain.effect.Effect;
 import dev.vez.domain.effect.LeaseOverdue;
-import dev.vez.domain.effect.RekeyNeeded;
 import dev.vez.domain.effect.ScheduleDue;
 import dev.vez.domain.effect.VerdictNeeded;
 import dev.vez.domain.id.LeaseId;
@@ -60,8 +59,6 @@ final class FailureEffectRunner {
         }
       } else if (effect instanceof VerdictNeeded failure) {
         scripts.add(() -> judge.judge(failure));
-      } else if (effect instanceof RekeyNeeded(var queue)) {
-        scripts.add(() -> judge.rekey(queue));
       } else if (effect instanceof ScheduleDue due) {
         schedules.add(due);
       }

@@ -17,9 +17,6 @@ public interface FailureJudge {
   /** Runs the script and proposes its verdict. Must not block. */
   void judge(VerdictNeeded failure);
 
-  /** Runs the {@code on_enqueue} script for messages that need a rekey. Must not block. */
-  void rekey(QueueId queue);
-
   /** Starts a run of each schedule. Must not block. */
   void runSchedules(List<ScheduleDue> due);
 }

@@ -13,7 +13,6 @@ import dev.vez.domain.record.LaneMessageRecord;
 import dev.vez.domain.record.MessageRecord;
 import dev.vez.domain.record.Mutation;
 import dev.vez.domain.record.StateRecord;
-import dev.vez.domain.record.UnkeyedMessageRecord;
 import dev.vez.domain.statemachine.ApplyResult;
 import dev.vez.domain.statemachine.LogEntry;
 import java.util.LinkedHashMap;
@@ -53,10 +52,6 @@ final class ReturnedMessages {
         } else if (record instanceof LaneMessageRecord(var queue, var tenant, var message)
             && (isReleasing || message.attempts() > 0)) {
           put(entry, pending(queue, tenant, message.lane().position(), message));
-        } else if (record
-                instanceof UnkeyedMessageRecord(var queue, var position, var tenant, var message)
-            && (isReleasing || message.attempts() > 0)) {
-          put(entry, new AckReturnedMessage(queue, message.id(), tenant, position, Place.UNKEYED));
         } else if (record instanceof DelayedMessageRecord delayed
             && delayed.message().attempts() > 0
             && delayed.kind().becomesPending()) {

@@ -13,7 +13,6 @@ import dev.vez.domain.effect.VerdictNeeded;
 import dev.vez.domain.id.LeaseId;
 import dev.vez.domain.id.MessageId;
 import dev.vez.domain.id.QueueId;
-import dev.vez.domain.id.SweepId;
 import dev.vez.domain.message.BatchRef;
 import dev.vez.domain.message.FailedAttempt;
 import dev.vez.domain.message.WorkReport;
@@ -38,7 +37,6 @@ import dev.vez.ports.api.Messaging;
 import dev.vez.ports.api.PublishInput;
 import dev.vez.ports.api.PublishSequence;
 import dev.vez.ports.api.PublishedMessage;
-import dev.vez.ports.api.RekeyProgress;
 import dev.vez.ports.delivery.BatchKey;
 import dev.vez.ports.delivery.DeliverySink;
 import dev.vez.ports.delivery.SettleInput;
@@ -84,7 +82,6 @@ public final class MessagingService implements Messaging, FailureJudge {
   private final ScriptRunner scripts;
 
   private final EnqueueHookStage enqueueHooks;
-  private final RekeyRunner rekeys;
   private final ScheduleRunner schedules;
   private final LookupService lookups;
   private final FailureHookStage failureHooks;
@@ -129,8 +126,6 @@ public final class MessagingService implements Messaging, FailureJudge {
     ScheduleTimes times = new ScheduleTimes(cron, group.catalogue()::machineVersion);
     this.enqueueHooks =
         new EnqueueHookStage(hookThreads, scripts, checks, group, ids, times, clock);
-    this.rekeys =
-        new RekeyRunner(group, hookThreads, enqueueHooks, limits.tenantBytesMax(), timers);
     this.schedules =
         new ScheduleRunner(
             group, hookThreads, enqueueHooks, disk, times, ids, clock, limits.tenantBytesMax());
@@ -423,23 +418,8 @@ public final class MessagingService implements Messaging, FailureJudge {
   }
 
   @Override
-  public void rekey(QueueId queue) {
-    rekeys.run(queue);
-  }
-
-  @Override
   public void runSchedules(List<ScheduleDue> due) {
     schedules.run(due);
-  }
-
-  /** Continues all rekeys. Called when this node has become the leader. */
-  public void resumeRekeys() {
-    rekeys.resume();
-  }
-
-  /** Returns the first failures of a rekey, as far as this node has seen them. */
-  public List<RekeyProgress.Failure> rekeyFailures(QueueId queue, SweepId rekey) {
-    return rekeys.failuresOf(queue, rekey);
   }
 
   private <T> CompletionStage<Result<T>> submitted(PendingSettlement<T> call) {

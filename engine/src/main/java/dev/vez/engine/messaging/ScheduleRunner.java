@@ -139,8 +139,8 @@ final class ScheduleRunner {
   /** Reads some schedules of a queue, runs the script for each, and submits the answers. */
   private final class DueRuns extends PendingRequest<Done> implements HookTask {
 
-    /** Distinct from all connection numbers, and from the origin of rekeys. */
-    private static final long ORIGIN = Long.MIN_VALUE + 1;
+    /** Distinct from all connection numbers. */
+    private static final long ORIGIN = Long.MIN_VALUE;
 
     private static final int SCHEDULES_AT_ONCE = 8;
 

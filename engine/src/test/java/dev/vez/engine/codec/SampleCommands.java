@@ -30,8 +30,6 @@ import dev.vez.domain.command.PauseDeliveries;
 import dev.vez.domain.command.PauseRedrive;
 import dev.vez.domain.command.PublishMessages;
 import dev.vez.domain.command.RaiseMachineVersion;
-import dev.vez.domain.command.RekeyMessages;
-import dev.vez.domain.command.RekeyMessages.Rekeyed;
 import dev.vez.domain.command.ReleaseLeases;
 import dev.vez.domain.command.RemoveMember;
 import dev.vez.domain.command.RequireAuthentication;
@@ -55,14 +53,11 @@ import dev.vez.domain.id.LeaseId;
 import dev.vez.domain.id.MessageId;
 import dev.vez.domain.id.MessagePosition;
 import dev.vez.domain.id.QueueId;
-import dev.vez.domain.id.SweepId;
 import dev.vez.domain.message.BatchRef;
 import dev.vez.domain.message.Bytes;
 import dev.vez.domain.message.FailedAttempt;
 import dev.vez.domain.message.LeasedMessage;
 import dev.vez.domain.message.LimitAmount;
-import dev.vez.domain.message.MessageCursor;
-import dev.vez.domain.message.MessageState;
 import dev.vez.domain.message.NewMessage;
 import dev.vez.domain.message.OnConflict;
 import dev.vez.domain.message.Place;
@@ -207,19 +202,6 @@ public final class SampleCommands {
   }
 
   private static List<Command> ofMaintenance() {
-    List<Rekeyed> rekeyed =
-        List.of(
-            new Rekeyed(
-                MessageState.DELAYED,
-                "old",
-                POSITION,
-                MESSAGE,
-                "new",
-                45,
-                List.of("a", "b"),
-                List.of(46, 1)),
-            new Rekeyed(
-                MessageState.PENDING, "", POSITION, MESSAGE, "", 1, List.of("a"), List.of()));
     return List.of(
         new StartSweep(
             QUEUE, new SweepTask.Redrive(new QueueId(47, 48), 49, "tenant", "error", 50)),
@@ -228,7 +210,6 @@ public final class SampleCommands {
         new StartSweep(QUEUE, new SweepTask.Purge("tenant", 52)),
         new StartSweep(QUEUE, new SweepTask.Purge(null, Long.MAX_VALUE)),
         new StartSweep(QUEUE, SweepTask.Purge.cancelling("tenant")),
-        new StartSweep(QUEUE, new SweepTask.Rekey()),
         new StartSweep(QUEUE, new SweepTask.Retry("acme", "lane", "timeout")),
         new ChangeBatch(QUEUE, "import", new MessageId(1, 2), ChangeBatch.Action.RELEASE),
         new ChangeBatch(QUEUE, "import", null, ChangeBatch.Action.DELETE),
@@ -246,17 +227,7 @@ public final class SampleCommands {
                 new NewMessage(MESSAGE, "acme", 1, List.of(), 5, Bytes.EMPTY)
                     .with(
                         new Publication.Schedule(
-                            "monthly", new Recurrence(0, "0 2 L * *", "", 7, 6), 8, 9)))),
-        new RekeyMessages(
-            QUEUE,
-            new SweepId(55, 56),
-            rekeyed,
-            new MessageCursor("tenant", 57, POSITION),
-            true,
-            58,
-            59),
-        new RekeyMessages(
-            QUEUE, new SweepId(1, 0), List.of(), MessageCursor.START, false, 0, Long.MAX_VALUE));
+                            "monthly", new Recurrence(0, "0 2 L * *", "", 7, 6), 8, 9)))));
   }
 
   private static List<Command> ofCatalogue() {

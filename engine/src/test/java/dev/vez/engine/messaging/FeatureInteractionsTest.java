@@ -478,8 +478,6 @@ class FeatureInteractionsTest {
     publish("orders", NONE);
 
     then(take("orders"), next(JOBS, key(FAIL)), new Next(ROWS, CONTENT.withLane(""), "", NONE));
-    node.accepted(node.engine().maintenance().startRekey(ROWS));
-    node.scheduler.advanceMillis(1_000);
 
     assertThat(status("k").state()).as("under the requested tenant").isEqualTo(State.PENDING);
     assertThat(List.of(take(JOBS), take(ROWS)))

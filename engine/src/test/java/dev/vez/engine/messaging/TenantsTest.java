@@ -293,19 +293,16 @@ class TenantsTest {
   }
 
   @Test
-  void shouldApplyChangedSharedLimitsInARekeyWithoutAScript() {
+  void shouldApplyChangedSharedLimitsOnlyToNewMessages() {
     node.createQueue(QUEUE, LIMITS);
-    publish(of("acme", Map.of("llm:tokens", 950, "endpoint:a", 3)), of(""));
-    declare(
-        Settings.of(Setting.SHARED_LIMITS, List.of("llm:tokens", "region:{tenant}"))
-            .with(Setting.REQUIRE_TENANT, true));
+    publish(of("acme", Map.of("llm:tokens", 950, "endpoint:a", 3)));
+    declare(Settings.of(Setting.SHARED_LIMITS, List.of("llm:tokens", "region:{tenant}")));
     ScriptPreview preview =
         node.accepted(node.engine().maintenance().previewScript(QUEUE, "", false))
             .previews()
             .getFirst();
 
-    node.accepted(node.engine().maintenance().startRekey(QUEUE));
-    node.scheduler.advanceMillis(1_000);
+    publish(of("acme", Map.of("llm:tokens", 950)));
 
     assertThat(preview.next())
         .isEqualTo(
@@ -313,9 +310,8 @@ class TenantsTest {
                 "acme", 1, List.of("llm:tokens", "region:acme"), List.of(950, 1)));
     assertThat(limits())
         .containsExactly(
-            Map.of("llm:tokens", 950, "region:acme", 1),
-            Map.of("llm:tokens", 1, "region:default", 1));
-    assertThat(peek(null, "")).extracting(PeekedMessage::tenant).containsExactly("acme", "default");
+            Map.of("llm:tokens", 950, "endpoint:a", 3, "customer:acme", 1),
+            Map.of("llm:tokens", 950, "region:acme", 1));
   }
 
   @Test

@@ -14,7 +14,6 @@ import dev.vez.domain.record.MessageRecord;
 import dev.vez.domain.record.RecordKey;
 import dev.vez.domain.record.StateRecord;
 import dev.vez.domain.record.UniqueKeyRecord;
-import dev.vez.domain.record.UnkeyedMessageRecord;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -154,13 +153,6 @@ public final class InMemoryStateStore implements StateStore {
       int limit) {
     enter(Operation.READ);
     return current.delayed(queue, tenant, fromMicros, from, untilMicros, limit);
-  }
-
-  @Override
-  public synchronized List<UnkeyedMessageRecord> readUnkeyed(
-      QueueId queue, MessagePosition from, int limit) {
-    enter(Operation.READ);
-    return current.unkeyed(queue, from, limit);
   }
 
   @Override

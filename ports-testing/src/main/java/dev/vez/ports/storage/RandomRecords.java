@@ -64,7 +64,6 @@ import dev.vez.domain.record.SharedLimitRecord;
 import dev.vez.domain.record.StateRecord;
 import dev.vez.domain.record.TenantSettingsRecord;
 import dev.vez.domain.record.UniqueKeyRecord;
-import dev.vez.domain.record.UnkeyedMessageRecord;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
@@ -117,7 +116,7 @@ public final class RandomRecords {
   }
 
   private StateRecord record() {
-    return switch (random.nextInt(27)) {
+    return switch (random.nextInt(26)) {
       case 0 ->
           new GroupRecord(
               positive(),
@@ -204,7 +203,6 @@ public final class RandomRecords {
               oneOf(List.of(RowKind.values())));
       case 14 -> idempotencyKey();
       case 15 -> new IdempotencyKeyCheckRecord(idempotencyKey(), random.nextBoolean());
-      case 19 -> new UnkeyedMessageRecord(queue(), oneOf(PLACES), oneOf(TENANTS), info(anyPlace()));
       case 20 ->
           new UniqueKeyRecord(
               queue(),
@@ -266,7 +264,7 @@ public final class RandomRecords {
               natural());
       case 18 -> new AuthenticationRecord();
       case 25 -> SampleRecords.directory(number());
-      case 26 -> new FenceRecord(number(), random.nextBoolean());
+      case 19 -> new FenceRecord(number(), random.nextBoolean());
       default ->
           new MemberRecord(
               1 + random.nextInt(3),

@@ -38,10 +38,8 @@ import dev.vez.domain.record.RecordKey.OfSettings;
 import dev.vez.domain.record.RecordKey.OfSharedLimit;
 import dev.vez.domain.record.RecordKey.OfTenantSettings;
 import dev.vez.domain.record.RecordKey.OfUniqueKey;
-import dev.vez.domain.record.RecordKey.OfUnkeyed;
 import dev.vez.domain.record.StateRecord;
 import dev.vez.domain.record.UniqueKeyRecord;
-import dev.vez.domain.record.UnkeyedMessageRecord;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
@@ -171,15 +169,6 @@ public final class RecordImage {
     return until(untilMicros, DelayedMessageRecord::dueMicros, limit, from);
   }
 
-  /** See {@link dev.vez.domain.record.StateReader#readUnkeyed}. */
-  public List<UnkeyedMessageRecord> unkeyed(QueueId queue, MessagePosition from, int limit) {
-    return of(RecordKey.Type.UNKEYED).tailMap(new OfUnkeyed(queue, from)).values().stream()
-        .map(UnkeyedMessageRecord.class::cast)
-        .takeWhile(each -> each.queue().equals(queue))
-        .limit(limit)
-        .toList();
-  }
-
   /** See {@link dev.vez.domain.record.StateReader#readUniqueKey}. */
   public Optional<UniqueKeyRecord> name(QueueId queue, String name) {
     return find(new OfUniqueKey(queue, name)).map(UniqueKeyRecord.class::cast);
@@ -253,7 +242,6 @@ public final class RecordImage {
       case OfConsumer(var owner, var _) -> owner.equals(queue);
       case OfDigest(var owner) -> owner.equals(queue);
       case OfDelayed(var owner, var _, var _, var _) -> owner.equals(queue);
-      case OfUnkeyed(var owner, var _) -> owner.equals(queue);
       case OfUniqueKey(var owner, var _) -> owner.equals(queue);
       case RecordKey.OfLanes lane -> lane.queue().equals(queue);
       case OfFailure(var owner, var _) -> owner.equals(queue);

@@ -24,7 +24,6 @@ import dev.vez.domain.record.RecordKey.OfSettings;
 import dev.vez.domain.record.RecordKey.OfSharedLimit;
 import dev.vez.domain.record.RecordKey.OfTenantSettings;
 import dev.vez.domain.record.RecordKey.OfUniqueKey;
-import dev.vez.domain.record.RecordKey.OfUnkeyed;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Comparator;
@@ -56,7 +55,6 @@ public final class RecordKeyOrder implements Comparator<RecordKey> {
       case OfConsumer consumer -> compareConsumers(consumer, (OfConsumer) right);
       case OfDigest(var queue) -> queue.compareTo(((OfDigest) right).queue());
       case OfDelayed delayed -> compareDelayed(delayed, (OfDelayed) right);
-      case OfUnkeyed unkeyed -> compareUnkeyed(unkeyed, (OfUnkeyed) right);
       case RecordKey.OfLanes lane -> compareLanes(lane, (RecordKey.OfLanes) right);
       case OfUniqueKey name -> compareNames(name, (OfUniqueKey) right);
       case OfFailure failure -> compareFailures(failure, (OfFailure) right);
@@ -116,11 +114,6 @@ public final class RecordKeyOrder implements Comparator<RecordKey> {
     }
     int byTime = Long.compare(left.dueMicros(), right.dueMicros());
     return byTime != 0 ? byTime : left.position().compareTo(right.position());
-  }
-
-  private static int compareUnkeyed(OfUnkeyed left, OfUnkeyed right) {
-    int byQueue = left.queue().compareTo(right.queue());
-    return byQueue != 0 ? byQueue : left.position().compareTo(right.position());
   }
 
   private static int compareLanes(RecordKey.OfLanes left, RecordKey.OfLanes right) {

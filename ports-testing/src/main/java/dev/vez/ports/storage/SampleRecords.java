@@ -68,7 +68,6 @@ import dev.vez.domain.record.Sweep;
 import dev.vez.domain.record.SweepTask;
 import dev.vez.domain.record.TenantSettingsRecord;
 import dev.vez.domain.record.UniqueKeyRecord;
-import dev.vez.domain.record.UnkeyedMessageRecord;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -124,8 +123,6 @@ public final class SampleRecords {
         new IdempotencyKeyDeadlineRecord(queue, 98, MessagePosition.NONE),
         new TenantSettingsRecord(
             queue, "tenant-5", new TenantSettings(99, 100, 101, true), new RingPosition(102, 103)),
-        new UnkeyedMessageRecord(
-            queue, new MessagePosition(131, 132), "tenant-8", info(new MessagePosition(133, 134))),
         new UniqueKeyRecord(
             queue,
             "invoice-1",
@@ -658,7 +655,6 @@ public final class SampleRecords {
             new SweepTask.Purge("tenant-4", 69),
             new SweepTask.Redrive(new QueueId(71, 72), 73, "tenant-5", "error", 74),
             new SweepTask.Redrive(QueueId.NONE, 0, null, null, 0),
-            new SweepTask.Rekey(),
             new SweepTask.Retry("tenant-6", "lane-2", "timeout"),
             new SweepTask.Purge("tenant-7", 75, false, "lane-3", "refused"),
             new SweepTask.Redrive(QueueId.NONE, 0, "tenant-8", null, 0, false, "lane-4"))
@@ -674,8 +670,7 @@ public final class SampleRecords {
         new MessageCursor("tenant-7", 108, new MessagePosition(109, 110)),
         111,
         112,
-        113,
-        114,
+        true,
         0);
   }
 

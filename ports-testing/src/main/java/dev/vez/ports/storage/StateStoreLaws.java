@@ -131,8 +131,6 @@ public abstract class StateStoreLaws {
         assertThat(store.readPayload(queue, position)).isEqualTo(model.payload(queue, position));
         assertThat(store.hasPayload(queue, position))
             .isEqualTo(model.payload(queue, position).isPresent());
-        assertThat(store.readUnkeyed(queue, position, 2))
-            .isEqualTo(model.unkeyed(queue, position, 2));
         assertThat(store.readFailures(queue, position)).isEqualTo(model.failures(queue, position));
       }
     }

@@ -101,16 +101,6 @@ public interface QueueMaintenance {
   CompletionStage<Result<Done>> pause(String queue, String tenant, String lane, long millis);
 
   /**
-   * Starts to rerun a queue's current {@code on_enqueue} script on its existing messages. Replaces
-   * a rekey that is in progress. Works in small steps, and continues after restarts and leader
-   * changes. Leased and delayed messages are rekeyed when they return to the queue.
-   */
-  CompletionStage<Result<RekeyProgress>> startRekey(String queue);
-
-  /** Returns the progress or result of the last rekey of a queue. */
-  CompletionStage<Result<RekeyProgress>> rekeyProgress(String queue);
-
-  /**
    * Returns what a script would decide about some pending messages of each tenant of a queue, at
    * most {@link ScriptPreview#MESSAGES_MAX} in all. Changes nothing.
    *

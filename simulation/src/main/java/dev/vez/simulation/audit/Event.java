@@ -260,8 +260,7 @@ public sealed interface Event {
    * @param waiting the changed tenants that wait for several limits after the entry
    * @param missteps invalid changes of messages
    * @param keySteps changes that idempotency keys depend on, in order
-   * @param configuredQueues names of the queues whose settings the entry creates or changes, or
-   *     whose rekey it starts
+   * @param configuredQueues names of the queues whose settings the entry creates or changes
    * @param sharedDeadLetters numbers of the messages that the entry may have moved to the shared
    *     dead-letter queue
    */

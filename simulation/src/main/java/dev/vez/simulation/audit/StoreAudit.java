@@ -66,10 +66,7 @@ final class StoreAudit {
             < removals.getOrDefault(settle.id(), 0L);
   }
 
-  /**
-   * The store may fail between the commit of a settings change and its asynchronous answer.
-   * Likewise, a rekey can start reading on its caller's thread, before the caller sees the answer.
-   */
+  /** The store may fail between the commit of a settings change and its asynchronous answer. */
   private boolean mayBeCommitted(Event.Called called, long calledAt) {
     return (called instanceof Event.CreateCalled || called instanceof Event.UpdateCalled)
         && configuredAt.getOrDefault(called.queue(), 0L) > calledAt;

@@ -14,7 +14,6 @@ import dev.vez.domain.record.MessageRecord;
 import dev.vez.domain.record.RecordKey;
 import dev.vez.domain.record.StateRecord;
 import dev.vez.domain.record.UniqueKeyRecord;
-import dev.vez.domain.record.UnkeyedMessageRecord;
 import dev.vez.ports.storage.AppliedPosition;
 import dev.vez.ports.storage.StateStore;
 import dev.vez.ports.storage.StoreWrite;
@@ -78,11 +77,6 @@ abstract class ForwardingStore implements StateStore {
       long untilMicros,
       int limit) {
     return store.readDelayed(queue, tenant, fromMicros, from, untilMicros, limit);
-  }
-
-  @Override
-  public List<UnkeyedMessageRecord> readUnkeyed(QueueId queue, MessagePosition from, int limit) {
-    return store.readUnkeyed(queue, from, limit);
   }
 
   @Override

@@ -265,17 +265,6 @@ final class Gateway {
         : change;
   }
 
-  void rekey(Connection connection, String queue) {
-    Called called = new Event.UpdateCalled(world.nextNumber(), connection.incarnation(), queue);
-    connection.toNode(
-        () ->
-            call(
-                connection,
-                called,
-                () -> connection.node().maintenance().startRekey(queue),
-                _ -> {}));
-  }
-
   void purge(Connection connection, Purge purge) {
     Called called =
         new Event.PurgeCalled(world.nextNumber(), connection.incarnation(), purge.queue());

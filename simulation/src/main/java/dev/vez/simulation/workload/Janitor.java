@@ -41,10 +41,10 @@ final class Janitor {
           () -> {
             if (!world.faults().areOver()) {
               QueuePlan queue = world.chance().any(scenario.queues());
-              switch (world.chance().between(0, 2)) {
-                case 0 -> purge(queue);
-                case 1 -> update(queue);
-                default -> rekey(queue);
+              if (world.chance().between(0, 1) == 0) {
+                purge(queue);
+              } else {
+                update(queue);
               }
               start();
             }
@@ -95,14 +95,6 @@ final class Janitor {
       gateway.update(
           new Connection(world, node),
           SettingsChange.override(Target.ofQueue(queue.name()), all.only(_ -> chance.percent(50))));
-    }
-  }
-
-  /** Runs the script again for all messages. They keep their tenants and limits. */
-  private void rekey(QueuePlan queue) {
-    Endpoint node = cluster.nodeToCall();
-    if (node != null) {
-      gateway.rekey(new Connection(world, node), queue.name());
     }
   }
 

@@ -3,7 +3,6 @@ package dev.vez.simulation.world;
 import dev.vez.domain.catalogue.CatalogueChange;
 import dev.vez.domain.command.ChangeSettings;
 import dev.vez.domain.command.Command;
-import dev.vez.domain.command.StartSweep;
 import dev.vez.domain.id.LeaseId;
 import dev.vez.domain.id.QueueId;
 import dev.vez.domain.message.LaneRef;
@@ -15,7 +14,6 @@ import dev.vez.domain.record.Mutation;
 import dev.vez.domain.record.QueueRecord;
 import dev.vez.domain.record.RecordKey;
 import dev.vez.domain.record.Sweep;
-import dev.vez.domain.record.SweepTask;
 import dev.vez.ports.storage.RecordImage;
 import dev.vez.ports.storage.StoreWrite;
 import dev.vez.simulation.audit.Event.Backlog;
@@ -174,8 +172,6 @@ final class EntryReading {
     for (Executed each : commands) {
       if (each.command() instanceof ChangeSettings(var change, _)) {
         queues.add(change.target().queue());
-      } else if (each.command() instanceof StartSweep(var queue, SweepTask.Rekey _)) {
-        watch.catalogue().nameOf(queue).ifPresent(queues::add);
       }
     }
     return queues;

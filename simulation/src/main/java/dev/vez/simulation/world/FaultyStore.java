@@ -14,7 +14,6 @@ import dev.vez.domain.record.MessageRecord;
 import dev.vez.domain.record.RecordKey;
 import dev.vez.domain.record.StateRecord;
 import dev.vez.domain.record.UniqueKeyRecord;
-import dev.vez.domain.record.UnkeyedMessageRecord;
 import dev.vez.ports.storage.AppliedPosition;
 import dev.vez.ports.storage.InMemoryStateStore;
 import dev.vez.ports.storage.StateStore;
@@ -163,12 +162,6 @@ final class FaultyStore implements StateStore {
       int limit) {
     mayFailToRead();
     return store.readDelayed(queue, tenant, fromMicros, from, untilMicros, limit);
-  }
-
-  @Override
-  public List<UnkeyedMessageRecord> readUnkeyed(QueueId queue, MessagePosition from, int limit) {
-    mayFailToRead();
-    return store.readUnkeyed(queue, from, limit);
   }
 
   @Override

@@ -37,7 +37,6 @@ import dev.vez.domain.record.RecordKey;
 import dev.vez.domain.record.StateRecord;
 import dev.vez.domain.record.Sweep;
 import dev.vez.domain.record.SweepTask;
-import dev.vez.domain.record.UnkeyedMessageRecord;
 import dev.vez.ports.delivery.MessageContent;
 import dev.vez.ports.storage.RecordImage;
 import dev.vez.simulation.audit.Event.KeyStep;
@@ -405,23 +404,6 @@ final class MessageLedger {
                   LeaseId.NONE,
                   delayed.dueMicros(),
                   delayed.isDeadLetter(),
-                  null,
-                  LeaseRecord.Fate.KEPT,
-                  LeaseRecord.NOT_STOPPED));
-      case UnkeyedMessageRecord unkeyed ->
-          position(
-              unkeyed.key(),
-              unkeyed.message().id(),
-              new Standing(
-                  unkeyed.queue(),
-                  unkeyed.tenant(),
-                  unkeyed.position(),
-                  unkeyed.message(),
-                  State.DELAYED,
-                  unkeyed.message().attempts(),
-                  LeaseId.NONE,
-                  Long.MAX_VALUE,
-                  false,
                   null,
                   LeaseRecord.Fate.KEPT,
                   LeaseRecord.NOT_STOPPED));
@@ -905,8 +887,6 @@ final class MessageLedger {
     }
     if (before.state() == State.DELAYED
         && now.state() != State.DELAYED
-        // A message that waits for a new tenant returns as soon as it has one.
-        && before.untilMicros() != Long.MAX_VALUE
         && !retries.mayRetry(before)
         && nowMicros < before.untilMicros()) {
       misstep(Invariant.DELAY_KEPT, before, now);

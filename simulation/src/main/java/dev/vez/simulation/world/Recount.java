@@ -44,7 +44,6 @@ import dev.vez.domain.record.StateReader;
 import dev.vez.domain.record.StateRecord;
 import dev.vez.domain.record.TenantSettingsRecord;
 import dev.vez.domain.record.UniqueKeyRecord;
-import dev.vez.domain.record.UnkeyedMessageRecord;
 import dev.vez.ports.storage.InMemoryStateStore;
 import dev.vez.simulation.audit.RecountResult;
 import java.util.ArrayList;
@@ -306,14 +305,6 @@ final class Recount {
             away.queue(),
             away.message(),
             new Waiting(away.tenant(), away.dueMicros(), away.position()));
-      }
-      case UnkeyedMessageRecord away -> {
-        copies.merge(new Published(away.queue(), away.message().published()), 1, Integer::sum);
-        delayed.merge(new FlowOf(away.queue(), away.tenant()), 1L, Long::sum);
-        name(
-            away.queue(),
-            away.message(),
-            new Waiting(away.tenant(), Long.MAX_VALUE, away.position()));
       }
       case PayloadRecord payload ->
           payloads.add(new Published(payload.queue(), payload.published()));

@@ -227,7 +227,7 @@ final class ConsoleIncidentIT {
         .doesNotContain("vez_raft_applied_index{group=\"billing\"");
   }
 
-  /** The incident of {@code IncidentDrillIT}: a tenant floods a queue whose script is wrong. */
+  /** A tenant floods a queue whose script is wrong. */
   @Test
   void shouldRepairAQueueWithTheConsoleAlone() {
     TestClient client = broker.start().client();
@@ -236,7 +236,6 @@ final class ConsoleIncidentIT {
         .toCompletableFuture()
         .join();
     send(client, "acme", FLOOD);
-    send(client, "acme-eu", ORDERS);
     try (Consumer _ = client.subscribe(QUEUE, ConsumeOptions.DEFAULT.withPrefetch(1), this::work)) {
       browser.open(address(broker));
       browser.click(QUEUE);
@@ -258,7 +257,9 @@ final class ConsoleIncidentIT {
       browser.click("Change");
       browser.await("backlog of acme in orders is 0");
       assertThatThrownBy(() -> send(client, "acme", 1)).hasMessageContaining("backlog");
-      assertThat(deliveriesTo("acme-eu")).as("orders behind the flood").isZero();
+      assertThatThrownBy(() -> send(client, "acme-eu", 1))
+          .as("the script takes it for acme")
+          .hasMessageContaining("backlog");
 
       browser.click(QUEUE);
       browser.await("workers? connected");
@@ -267,8 +268,10 @@ final class ConsoleIncidentIT {
       browser.click("Preview");
       browser.await("Nothing has changed yet");
       browser.click("Save");
-      browser.await("vez queue set orders --on-enqueue @script.lua --rekey");
+      browser.await("vez queue set orders --on-enqueue @script.lua");
       browser.click("Save");
+      browser.await("orders uses the new script");
+      send(client, "acme-eu", ORDERS);
       Conditions.await(() -> deliveriesTo("acme-eu") == ORDERS);
 
       browser.open(address(broker) + "#/queues/orders/tenants/acme/settings");

@@ -38,8 +38,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /**
- * A tenant floods a queue whose script is wrong, and the disk fills up. An operator follows the
- * runbook in docs/operations/incidents.md, and other tenants notice nothing.
+ * A tenant floods a queue, and the disk fills up. An operator follows the runbook in
+ * docs/operations/incidents.md, and other tenants notice nothing.
  */
 @Timeout(300)
 @Tag("timing")
@@ -51,10 +51,6 @@ final class IncidentDrillIT {
 
   private static final String QUEUE = "orders";
 
-  /** Cuts names at the first hyphen, so acme and acme-eu get the same key. */
-  private static final String WRONG_SCRIPT =
-      "function on_enqueue(msg) return { fairness_key = msg.headers.tenant:match('%w+') } end";
-
   private static final String SCRIPT =
       "function on_enqueue(msg) return { fairness_key = msg.headers.tenant } end";
 
@@ -62,8 +58,6 @@ final class IncidentDrillIT {
 
   /** So the backlog grows even if the machine is slow and the flood with it. */
   private static final Duration JOB_OF_FLOOD = Duration.ofMillis(50);
-
-  private static final int ORDERS = 20;
 
   private static final long MIB = 1L << 20;
   private static final long RESERVE = 32 * MIB;
@@ -92,11 +86,10 @@ final class IncidentDrillIT {
 
   @Test
   void shouldServeOthersWhileAnOperatorStopsAFlood() throws IOException {
-    Files.writeString(brokers.folder().resolve("key.lua"), SCRIPT);
     TestClient client = broker.client();
     try (Bystander bystander = Bystander.start(broker)) {
       client
-          .createQueue(new NewQueue(QUEUE, WRONG_SCRIPT, "", Duration.ofSeconds(30)))
+          .createQueue(new NewQueue(QUEUE, SCRIPT, "", Duration.ofSeconds(30)))
           .toCompletableFuture()
           .join();
       AlertRules alerts = new AlertRules(broker.httpPort(), brokers.folder(), SEEN_INTERVAL, 1);
@@ -105,11 +98,8 @@ final class IncidentDrillIT {
           Flood flood = new Flood("acme")) {
 
         awaitAlert(alerts, true);
-        for (int i = 0; i < ORDERS; i++) {
-          send(client, "acme-eu", ByteString.EMPTY).join();
-        }
 
-        // Which queue, which key, which tenant?
+        // Which queue, and which tenant?
         assertThat(vez("queue list")).containsPattern("orders +\\d{3,}");
         assertThat(vez("explain orders")).containsPattern("LONGEST BACKLOGS +PENDING\n +acme +\\d");
         assertThat(vez("queue peek orders --tenant acme --limit 3")).contains("tenant: acme\n");
@@ -118,32 +108,22 @@ final class IncidentDrillIT {
         vez("tenant set orders acme --backlog 0");
         assertThatThrownBy(() -> send(client, "acme", ByteString.EMPTY).join())
             .hasMessageContaining("backlog");
-        assertThatThrownBy(() -> send(client, "acme-eu", ByteString.EMPTY).join())
-            .as("it still has the same key")
-            .hasMessageContaining("backlog");
-        assertThat(deliveriesTo("acme-eu")).as("orders behind the flood").isZero();
         Conditions.await(() -> inFlight(client, "acme") == 0);
-        long wrongJobs = deliveriesTo("acme");
+        long floodJobs = deliveriesTo("acme");
 
-        vez("queue set orders --on-enqueue @key.lua --rekey");
-        Conditions.await(() -> deliveriesTo("acme-eu") == ORDERS);
-
-        try (Tenant acmeEu = new Tenant("acme-eu")) {
-          vez("queue purge orders --tenant acme");
-          awaitAlert(alerts, false);
-          acmeEu.assertServed();
-        }
+        vez("queue purge orders --tenant acme");
+        awaitAlert(alerts, false);
         assertThat(client.queueStats(QUEUE).toCompletableFuture().join().getDepth())
             .as("messages left")
             .isLessThan(10);
-        assertThat(deliveriesTo("acme")).as("jobs of the flood").isEqualTo(wrongJobs);
+        assertThat(deliveriesTo("acme")).as("jobs of the flood").isEqualTo(floodJobs);
 
         flood.end();
         vez("tenant reset orders acme --backlog");
         vez("tenant resume orders acme");
         send(client, "acme", ByteString.EMPTY).join();
-        Conditions.await(() -> deliveriesTo("acme") > wrongJobs);
-        assertThat(deliveriesTo("acme")).isEqualTo(wrongJobs + 1);
+        Conditions.await(() -> deliveriesTo("acme") > floodJobs);
+        assertThat(deliveriesTo("acme")).isEqualTo(floodJobs + 1);
 
         zenith.assertServed();
       }
@@ -177,7 +157,6 @@ final class IncidentDrillIT {
   private String vez(String command) {
     commands.add(command);
     List<String> words = new ArrayList<>(List.of(command.split(" ", -1)));
-    words.replaceAll(word -> word.replace("@", "@" + brokers.folder() + "/"));
     if (command.startsWith("queue purge")) {
       words.add("--yes"); // Operators are asked at their terminal.
     }

@@ -51,7 +51,6 @@ import dev.vez.protos.vez.v1.Failure;
 import dev.vez.protos.vez.v1.FindGroupsRequest;
 import dev.vez.protos.vez.v1.GetHealthRequest;
 import dev.vez.protos.vez.v1.GetOverviewRequest;
-import dev.vez.protos.vez.v1.GetRekeyProgressRequest;
 import dev.vez.protos.vez.v1.GetStatusRequest;
 import dev.vez.protos.vez.v1.GetVersionRequest;
 import dev.vez.protos.vez.v1.ListBatchMembersRequest;
@@ -79,7 +78,6 @@ import dev.vez.protos.vez.v1.ScheduleAction;
 import dev.vez.protos.vez.v1.SetPermissionsRequest;
 import dev.vez.protos.vez.v1.SettleRequest;
 import dev.vez.protos.vez.v1.SettleResponse;
-import dev.vez.protos.vez.v1.StartRekeyRequest;
 import dev.vez.protos.vez.v1.StopJobRequest;
 import dev.vez.protos.vez.v1.SubscribeOpen;
 import dev.vez.protos.vez.v1.SubscribeRequest;
@@ -487,14 +485,6 @@ final class MethodPermissionsIT {
             VezAdminGrpc.getOverrideMethod(),
             Needs.GLOBAL_ADMIN,
             OverrideRequest.newBuilder().setTarget(ORDERS).addClear("paused").build()),
-        row(
-            VezAdminGrpc.getStartRekeyMethod(),
-            Needs.ADMIN_OF_QUEUE,
-            StartRekeyRequest.newBuilder().setQueue("orders.fila").build()),
-        row(
-            VezAdminGrpc.getGetRekeyProgressMethod(),
-            Needs.ADMIN_OF_QUEUE,
-            GetRekeyProgressRequest.newBuilder().setQueue("orders.fila").build()),
         row(
             VezAdminGrpc.getPreviewScriptMethod(),
             Needs.ADMIN_OF_QUEUE,

@@ -10,7 +10,6 @@ import dev.vez.domain.record.KeyState;
 import dev.vez.ports.api.Peek;
 import dev.vez.ports.api.PeekedMessages;
 import dev.vez.ports.api.PeekedMessages.PeekedMessage;
-import dev.vez.ports.api.RekeyProgress;
 import dev.vez.ports.api.ScriptPreview;
 import dev.vez.ports.api.UnfinishedMembers;
 import dev.vez.ports.hooks.EnqueueHookOutput;
@@ -21,7 +20,6 @@ import dev.vez.protos.vez.v1.MessageTimestamps;
 import dev.vez.protos.vez.v1.PeekMessagesRequest;
 import dev.vez.protos.vez.v1.PeekMessagesResponse;
 import dev.vez.protos.vez.v1.PreviewScriptResponse;
-import dev.vez.protos.vez.v1.RekeyFailure;
 import dev.vez.protos.vez.v1.Scheduling;
 import java.util.Collections;
 import org.jspecify.annotations.Nullable;
@@ -185,24 +183,6 @@ public final class MaintenanceTypes {
           .setPlace(member.place());
     }
     return response.build();
-  }
-
-  public static dev.vez.protos.vez.v1.RekeyProgress progress(RekeyProgress progress) {
-    return dev.vez.protos.vez.v1.RekeyProgress.newBuilder()
-        .setId(progress.id())
-        .setChanged(progress.changed())
-        .setFailed(progress.failed())
-        .setDone(progress.isDone())
-        .addAllFailures(
-            progress.failures().stream()
-                .map(
-                    failure ->
-                        RekeyFailure.newBuilder()
-                            .setMessageId(failure.message().toString())
-                            .setReason(StatusText.of(failure.reason()))
-                            .build())
-                .toList())
-        .build();
   }
 
   public static PreviewScriptResponse previews(ScriptPreview.Sample sample) {

@@ -104,8 +104,6 @@ final class MethodPermissions {
           entry(VezAdminGrpc.getEraseTenantMethod(), Requirement.GLOBAL_ADMIN),
           entry(VezAdminGrpc.getListLanesMethod(), Requirement.ANY_VIEWER),
           entry(VezAdminGrpc.getPauseMethod(), Requirement.ANY_ADMIN),
-          entry(VezAdminGrpc.getStartRekeyMethod(), Requirement.ANY_ADMIN),
-          entry(VezAdminGrpc.getGetRekeyProgressMethod(), Requirement.ANY_ADMIN),
           entry(VezAdminGrpc.getPreviewScriptMethod(), Requirement.ANY_ADMIN),
           entry(VezAdminGrpc.getCreateCheckpointMethod(), Requirement.SUPERADMIN),
           entry(VezAdminGrpc.getReadCheckpointMethod(), Requirement.SUPERADMIN),

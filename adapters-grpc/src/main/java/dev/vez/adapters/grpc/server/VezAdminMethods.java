@@ -42,7 +42,6 @@ import dev.vez.protos.vez.v1.DisableAuthenticationResponse;
 import dev.vez.protos.vez.v1.ExplainRequest;
 import dev.vez.protos.vez.v1.GetConfigRequest;
 import dev.vez.protos.vez.v1.GetConfigResponse;
-import dev.vez.protos.vez.v1.GetRekeyProgressRequest;
 import dev.vez.protos.vez.v1.ListLanesRequest;
 import dev.vez.protos.vez.v1.ListSettingsRequest;
 import dev.vez.protos.vez.v1.OverrideRequest;
@@ -60,7 +59,6 @@ import dev.vez.protos.vez.v1.RevokeApiKeyResponse;
 import dev.vez.protos.vez.v1.SetConfigRequest;
 import dev.vez.protos.vez.v1.SetConfigResponse;
 import dev.vez.protos.vez.v1.SetPermissionsResponse;
-import dev.vez.protos.vez.v1.StartRekeyRequest;
 import dev.vez.protos.vez.v1.Version;
 import dev.vez.protos.vez.v1.VezAdminGrpc;
 import io.grpc.ServerServiceDefinition;
@@ -212,16 +210,6 @@ final class VezAdminMethods {
                         request.getLane(),
                         WireTypes.count(request.getDurationMs())),
             _ -> PauseResponse.getDefaultInstance())
-        .unary(
-            VezAdminGrpc.getStartRekeyMethod(),
-            byQueue(StartRekeyRequest::getQueue),
-            (request, by) -> by.maintenance().startRekey(request.getQueue()),
-            MaintenanceTypes::progress)
-        .unary(
-            VezAdminGrpc.getGetRekeyProgressMethod(),
-            byQueue(GetRekeyProgressRequest::getQueue),
-            (request, by) -> by.maintenance().rekeyProgress(request.getQueue()),
-            MaintenanceTypes::progress)
         .unary(
             VezAdminGrpc.getPreviewScriptMethod(),
             byQueue(PreviewScriptRequest::getQueue),

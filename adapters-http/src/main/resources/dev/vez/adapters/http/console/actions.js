@@ -22,7 +22,7 @@ export async function learn(queue) {
     );
   const [all, own] = await Promise.all([
     isPermitted('vez.v1.VezAdmin/GetConfig', { key: 'console' }),
-    queue && isPermitted('vez.v1.VezAdmin/GetRekeyProgress', { queue }),
+    queue && isPermitted('vez.v1.VezAdmin/PreviewScript', { queue }),
   ]);
   permitted = { queue, all, own };
 }

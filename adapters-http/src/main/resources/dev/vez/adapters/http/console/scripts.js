@@ -1,5 +1,5 @@
 // The Lua scripts of a queue, with an editor and a preview.
-import { call, read } from './api.js';
+import { call } from './api.js';
 import { button, commandFor, mayChangeQueue, override, report } from './actions.js';
 import { h } from './dom.js';
 import { section, table } from './parts.js';
@@ -10,19 +10,15 @@ const ON_FAILURE = { name: 'on_failure', field: 'onFailure', option: '--on-failu
 
 let preview = {};
 
-/** The queue that is being rekeyed after its script was saved here. */
-let rekeyed;
-
 /** Returns a section for each script of a `SettingsView`. A script that defines both hooks has one section. */
-export async function scripts(view) {
+export function scripts(view) {
   const { queue } = view.target;
   const { onEnqueue, onFailure } = view.effective ?? {};
-  const rekey = rekeyed === queue ? await read('vez.v1.VezAdmin/GetRekeyProgress', { queue }) : {};
   const groups = onEnqueue && onEnqueue === onFailure ? [[ON_ENQUEUE, ON_FAILURE]] : [[ON_ENQUEUE], [ON_FAILURE]];
-  return groups.map(hooks => script(view, hooks, rekey));
+  return groups.map(hooks => script(view, hooks));
 }
 
-function script(view, hooks, rekey) {
+function script(view, hooks) {
   const { queue } = view.target;
   const names = hooks.map(hook => hook.name);
   const [id] = names;
@@ -64,41 +60,19 @@ function script(view, hooks, rekey) {
         isOverride && reset(view.target, hooks),
       ),
     isOnEnqueue && preview.queue === queue && decisions(preview),
-    isOnEnqueue &&
-      rekey.id &&
-      h(
-        'p',
-        {},
-        `${counted(rekey.changed, 'pending message')} rekeyed${rekey.done ? '' : ' so far'}${rekey.failed ? `; the script failed for ${count(rekey.failed)}` : ''}.`,
-      ),
   );
 }
 
 const nameOf = hooks => hooks.map(hook => hook.name).join(' and ');
 
-const REKEY = {
-  name: 'rekey',
-  type: 'checkbox',
-  checked: true,
-  label: 'Also rekey existing messages, including scheduled and running ones',
-};
-
 const save = (target, hooks, edited) =>
   button('Save', {
     isOwn: true,
     question: `Change the script ${nameOf(hooks)} of ${target.queue}?`,
-    details: 'The script overrides the one that the application declares.',
-    fields: hooks.includes(ON_ENQUEUE) ? [REKEY] : [],
-    command: ({ rekey }) =>
-      [commandFor(target, 'set'), ...hooks.map(hook => `${hook.option} @script.lua`), rekey && '--rekey']
-        .filter(Boolean)
-        .join(' '),
-    run: async ({ rekey }) => {
+    details: 'The script overrides the one that the application declares. Existing messages keep their tenants and limits.',
+    command: () => [commandFor(target, 'set'), ...hooks.map(hook => `${hook.option} @script.lua`)].join(' '),
+    run: async () => {
       await override(target, { settings: Object.fromEntries(hooks.map(hook => [hook.field, edited()])) });
-      if (rekey) {
-        await call('vez.v1.VezAdmin/StartRekey', target);
-        rekeyed = target.queue;
-      }
       return `${target.queue} uses the new script.`;
     },
   });

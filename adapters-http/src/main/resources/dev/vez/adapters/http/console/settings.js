@@ -133,6 +133,6 @@ export async function settings(target) {
           ['Settings', 'reason', each => summary(descriptions, each)],
         ]),
       ),
-    isQueue && (await scripts(view)),
+    isQueue && scripts(view),
   ];
 }

@@ -36,7 +36,6 @@ public final class MutationWriter {
           RecordKey.Type.FLOW,
           RecordKey.Type.MESSAGE,
           RecordKey.Type.DELAYED,
-          RecordKey.Type.UNKEYED,
           RecordKey.Type.LANE,
           RecordKey.Type.LANE_MESSAGE,
           RecordKey.Type.LANE_TIMER,

@@ -22,7 +22,6 @@ import dev.vez.domain.record.MessageRecord;
 import dev.vez.domain.record.RecordKey;
 import dev.vez.domain.record.StateRecord;
 import dev.vez.domain.record.UniqueKeyRecord;
-import dev.vez.domain.record.UnkeyedMessageRecord;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -142,18 +141,6 @@ public final class RowReader implements AutoCloseable {
         flow,
         KeyCodec.ofDelayed(flow, fromMicros, from),
         endsAfter(flow.length, untilMicros),
-        limit);
-  }
-
-  /** Reads messages of a queue that are waiting to be rekeyed, starting at {@code from}. */
-  public List<UnkeyedMessageRecord> unkeyed(QueueId queue, MessagePosition from, int limit)
-      throws RocksDBException, DamagedRowException {
-    return page(
-        UnkeyedMessageRecord.class,
-        RecordKey.Type.UNKEYED,
-        KeyCodec.prefixOf(RecordKey.Type.UNKEYED, queue),
-        KeyCodec.ofUnkeyed(queue, from),
-        _ -> false,
         limit);
   }
 

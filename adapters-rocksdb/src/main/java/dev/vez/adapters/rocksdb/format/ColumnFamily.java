@@ -74,7 +74,7 @@ public enum ColumnFamily {
   public static ColumnFamily of(RecordKey.Type type) {
     return switch (type) {
       case FLOW, SHARED_LIMIT, LANE -> FLOWS;
-      case MESSAGE, DELAYED, UNKEYED, LANE_MESSAGE, LANE_TIMER -> MESSAGES;
+      case MESSAGE, DELAYED, LANE_MESSAGE, LANE_TIMER -> MESSAGES;
       case PAYLOAD, FAILURE -> PAYLOADS;
       case IDEMPOTENCY_KEY, KEY_CHECK, UNIQUE_KEY -> KEYS;
       case LEASE -> LEASES;

@@ -32,7 +32,6 @@ import dev.vez.domain.record.RecordKey.OfSettings;
 import dev.vez.domain.record.RecordKey.OfSharedLimit;
 import dev.vez.domain.record.RecordKey.OfTenantSettings;
 import dev.vez.domain.record.RecordKey.OfUniqueKey;
-import dev.vez.domain.record.RecordKey.OfUnkeyed;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
@@ -84,7 +83,6 @@ public final class KeyCodec {
           OfConsumer(_, _),
           OfDigest(_),
           OfFailure(_, _),
-          OfUnkeyed(_, _),
           OfKeyDeadline(_),
           RecordKey.OfDeclaredSchedules(_),
           OfMember(_) ->
@@ -119,10 +117,6 @@ public final class KeyCodec {
       case OfDelayed(var queue, var tenant, var dueMicros, var place) -> {
         putFlow(queue, tenant, target);
         target.putLong(dueMicros);
-        put(place, target);
-      }
-      case OfUnkeyed(var queue, var place) -> {
-        put(queue, target);
         put(place, target);
       }
       case OfLane(var queue, var tenant, var lane) -> {
@@ -191,7 +185,6 @@ public final class KeyCodec {
       case DIGEST -> new OfDigest(queueId(source));
       case DELAYED ->
           new OfDelayed(queueId(source), OrderedText.get(source), source.getLong(), place(source));
-      case UNKEYED -> new OfUnkeyed(queueId(source), place(source));
       case LANE -> new OfLane(queueId(source), OrderedText.get(source), OrderedText.get(source));
       case LANE_MESSAGE ->
           new OfLaneMessage(
@@ -275,11 +268,6 @@ public final class KeyCodec {
     var key = ByteBuffer.allocate(flow.length + Long.BYTES + POSITION_BYTES).put(flow);
     put(place, key.putLong(dueMicros));
     return key.array();
-  }
-
-  /** The key of a message that is waiting to be rekeyed. */
-  public static byte[] ofUnkeyed(QueueId queue, MessagePosition place) {
-    return ofPublish(RecordKey.Type.UNKEYED, queue, place);
   }
 
   /** The key of a message in a flow. */

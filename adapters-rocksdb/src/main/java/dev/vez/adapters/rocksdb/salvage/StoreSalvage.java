@@ -37,7 +37,6 @@ import dev.vez.domain.record.PayloadRecord;
 import dev.vez.domain.record.RecordKey;
 import dev.vez.domain.record.StateRecord;
 import dev.vez.domain.record.UniqueKeyRecord;
-import dev.vez.domain.record.UnkeyedMessageRecord;
 import dev.vez.ports.storage.AppliedPosition;
 import dev.vez.ports.storage.DamagedStoreException;
 import dev.vez.ports.storage.StoreException;
@@ -84,7 +83,6 @@ public final class StoreSalvage {
       List.of(
           RecordKey.Type.LEASE,
           RecordKey.Type.DELAYED,
-          RecordKey.Type.UNKEYED,
           RecordKey.Type.MESSAGE,
           RecordKey.Type.LANE_MESSAGE);
 
@@ -248,19 +246,6 @@ public final class StoreSalvage {
               delayed.place(),
               delayed.position(),
               delayed.message());
-        }
-      }
-      case UnkeyedMessageRecord unkeyed -> {
-        if (copyContent(reader, unkeyed.queue(), unkeyed.tenant(), unkeyed.message())) {
-          write(unkeyed);
-          flow(unkeyed.queue(), unkeyed.tenant()).addDelayed(Place.UNKEYED, unkeyed.message());
-          writeUniqueKey(
-              reader,
-              unkeyed.queue(),
-              unkeyed.tenant(),
-              Place.UNKEYED,
-              unkeyed.position(),
-              unkeyed.message());
         }
       }
       case LaneMessageRecord(var queue, var tenant, var message) -> {
@@ -554,7 +539,6 @@ public final class StoreSalvage {
       case RecordKey.OfConsumer(var queue, _) -> queue;
       case RecordKey.OfDigest(var queue) -> queue;
       case RecordKey.OfDelayed(var queue, _, _, _) -> queue;
-      case RecordKey.OfUnkeyed(var queue, _) -> queue;
       case RecordKey.OfUniqueKey(var queue, _) -> queue;
       case RecordKey.OfLanes lane -> lane.queue();
       case RecordKey.OfFailure(var queue, _) -> queue;

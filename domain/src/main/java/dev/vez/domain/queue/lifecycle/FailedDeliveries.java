@@ -7,7 +7,6 @@ import dev.vez.domain.config.Setting;
 import dev.vez.domain.effect.LeaseOverdue;
 import dev.vez.domain.effect.StoppedAttemptFailed;
 import dev.vez.domain.effect.VerdictNeeded;
-import dev.vez.domain.id.MessagePosition;
 import dev.vez.domain.message.FailedAttempt;
 import dev.vez.domain.message.FailureHistory;
 import dev.vez.domain.message.LeasedMessage;
@@ -179,7 +178,7 @@ public final class FailedDeliveries {
     }
     write(lease, message, history);
     if (target != null) {
-      deadLetters.addLater(lease.flow, positionOfDelay(lease), message, history);
+      deadLetters.addLater(lease.flow, group.entry.nextPosition(), message, history);
       return new NackMessage.DeadLettered(message.attempts());
     }
     if (isDead) {
@@ -253,10 +252,10 @@ public final class FailedDeliveries {
       waiting.put(
           lease.flow,
           new Place.Delayed(dueMicros, RowKind.MESSAGE),
-          positionOfDelay(lease),
+          group.entry.nextPosition(),
           message);
     } else {
-      waiting.putBack(lease.flow, lease.id.index(), /* position= */ null, message);
+      waiting.putBack(lease.flow, /* position= */ null, message);
     }
   }
 
@@ -266,12 +265,5 @@ public final class FailedDeliveries {
     if (dueMicros > now && !lease.message.traits().hasExpired(now)) {
       waiting.lanes.pauseForRetry(lease, dueMicros);
     }
-  }
-
-  /** The old position shows that the message needs a rekey when its delay ends. */
-  private MessagePosition positionOfDelay(Lease lease) {
-    return lease.flow.queue.sweeps.needsRekey(lease.id.index())
-        ? lease.position
-        : group.entry.nextPosition();
   }
 }

@@ -11,7 +11,6 @@ import dev.vez.domain.record.LaneMessageRecord;
 import dev.vez.domain.record.MessageRecord;
 import dev.vez.domain.record.StateRecord;
 import dev.vez.domain.record.Sweep;
-import dev.vez.domain.record.UnkeyedMessageRecord;
 
 /**
  * A message that has no lease.
@@ -35,7 +34,6 @@ public record WaitingMessage(
       case Place.Delayed(long dueMicros, RowKind kind) ->
           new DelayedMessageRecord(queue, flow.tenant, dueMicros, position, message, kind);
       case Place.InLane _ -> new LaneMessageRecord(queue, flow.tenant, message);
-      case Place.Unkeyed _ -> new UnkeyedMessageRecord(queue, position, flow.tenant, message);
     };
   }
 

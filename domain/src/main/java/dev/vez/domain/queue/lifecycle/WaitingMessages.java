@@ -1,6 +1,5 @@
 package dev.vez.domain.queue.lifecycle;
 
-import dev.vez.domain.effect.RekeyNeeded;
 import dev.vez.domain.id.MessagePosition;
 import dev.vez.domain.id.QueueId;
 import dev.vez.domain.message.MessageMetadata;
@@ -18,9 +17,7 @@ import dev.vez.domain.record.StateReader;
 import dev.vez.domain.record.StateRecord;
 import dev.vez.domain.record.Sweep;
 import dev.vez.domain.record.UniqueKeyRecord;
-import java.util.LinkedHashSet;
 import java.util.Objects;
-import java.util.SequencedSet;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -35,9 +32,6 @@ public final class WaitingMessages {
   private final UniqueKeys uniqueKeys;
   private final EndedMessages ended;
   private final BatchMembers members;
-
-  /** Queues for which the current entry has requested a rekey. */
-  private final SequencedSet<QueueId> needingRekey = new LinkedHashSet<>();
 
   public WaitingMessages(
       GroupState group,
@@ -57,8 +51,7 @@ public final class WaitingMessages {
   /**
    * Adds a message. A pending message that has a lane gets the position in that lane.
    *
-   * @param position a position that no other message has. If the script of the queue was replaced
-   *     after it, a delayed message is rekeyed when its delay ends
+   * @param position a position that no other message has
    */
   public void put(Flow flow, Place place, MessagePosition position, MessageMetadata message) {
     if (Place.isPending(place) && message.lane().isActive()) {
@@ -67,16 +60,12 @@ public final class WaitingMessages {
       uniqueKeys.put(flow, Place.pendingOf(inLane), position, inLane);
       return;
     }
-    MessageQueue queue = flow.queue;
     if (place instanceof Place.Pending) {
       backlog.put(flow, position, message);
     } else {
       writeDelayed(group, new WaitingMessage(flow, place, position, message));
     }
     uniqueKeys.put(flow, place, position, message);
-    if (place instanceof Place.Unkeyed && needingRekey.add(queue.id)) {
-      group.entry.effect(new RekeyNeeded(queue.id));
-    }
   }
 
   /**
@@ -113,10 +102,6 @@ public final class WaitingMessages {
           case Place.Delayed(long due, _) ->
               reader.readDelayed(queue, flow.tenant, due, position, due, 1).stream()
                   .map(it -> WaitingMessage.of(flow, it));
-          case Place.Unkeyed _ ->
-              reader.readUnkeyed(queue, position, 1).stream()
-                  .filter(it -> it.tenant().equals(flow.tenant))
-                  .map(it -> new WaitingMessage(flow, place, it.position(), it.message()));
         };
     return next.filter(it -> it.position().equals(position)).findFirst().orElse(null);
   }
@@ -138,15 +123,6 @@ public final class WaitingMessages {
     return message == null
         ? Objects.requireNonNull(find(flow, at.place(), at.position()))
         : new WaitingMessage(flow, at.place(), at.position(), message);
-  }
-
-  /**
-   * Makes a message pending in a flow of the same queue, at the same position and with new
-   * metadata.
-   */
-  public void move(WaitingMessage waiting, Flow target, MessageMetadata message) {
-    remove(waiting);
-    put(target, Place.PENDING, waiting.position(), message);
   }
 
   /**
@@ -219,7 +195,7 @@ public final class WaitingMessages {
     Sweep cancellation = backlog.cancellationOfFirst(flow);
     boolean isCancelled = cancellation != null || isFirstOfCancelledBatch(flow);
     if (cancellation != null) {
-      flow.queue.setSweep(cancellation.advanced(cancellation.next(), 1, 0));
+      flow.queue.setSweep(cancellation.advanced(cancellation.next(), 1));
     } else if (!isCancelled && !backlog.hasExpired(flow)) {
       return false;
     }
@@ -262,7 +238,7 @@ public final class WaitingMessages {
     MessageQueue queue = removed.flow().queue;
     Sweep cancellation = queue.sweeps.cancellationOf(removed.flow(), removed.position());
     if (cancellation != null) {
-      queue.setSweep(cancellation.advanced(cancellation.next(), 1, 0));
+      queue.setSweep(cancellation.advanced(cancellation.next(), 1));
       ended.end(queue, removed.message(), Ending.CANCELLED);
     }
     return cancellation != null;
@@ -281,24 +257,15 @@ public final class WaitingMessages {
   }
 
   /**
-   * Returns a message to its flow, unless it has expired. If the script of the queue was replaced
-   * meanwhile, the message first awaits a rekey, unless it has a lane.
+   * Returns a message to its flow, unless it has expired.
    *
-   * @param sinceIndex log index at which its lease or delay began
    * @param position its old position, or null for the end of the flow
    */
-  void putBack(
-      Flow flow, long sinceIndex, @Nullable MessagePosition position, MessageMetadata message) {
+  void putBack(Flow flow, @Nullable MessagePosition position, MessageMetadata message) {
     if (message.traits().hasExpired(group.logTimeMicros())) {
       ended.end(flow.queue, message, Ending.EXPIRED);
     } else {
-      put(
-          flow,
-          flow.queue.sweeps.needsRekey(sinceIndex) && !message.lane().isActive()
-              ? Place.UNKEYED
-              : Place.PENDING,
-          position == null ? group.entry.nextPosition() : position,
-          message);
+      put(flow, Place.PENDING, position == null ? group.entry.nextPosition() : position, message);
     }
   }
 
@@ -307,8 +274,7 @@ public final class WaitingMessages {
     Flow flow = removed.flow();
     // A purge recognizes by its position that the message is older than itself.
     MessagePosition position = removed.position();
-    putBack(
-        flow, position.index(), flow.queue.sweeps.isPurged(position) ? position : null, message);
+    putBack(flow, flow.queue.sweeps.isPurged(position) ? position : null, message);
   }
 
   /**
@@ -319,12 +285,7 @@ public final class WaitingMessages {
     if (lease.isLast()) {
       ended.endSuperseded(lease, message);
     } else {
-      putBack(lease.flow, lease.id.index(), lease.position, message);
+      putBack(lease.flow, lease.position, message);
     }
-  }
-
-  /** Lets the next entry request rekeys again. */
-  public void endEntry() {
-    needingRekey.clear();
   }
 }

@@ -281,7 +281,7 @@ public final class Flow extends Ring.Link<Flow> {
     return leased;
   }
 
-  /** Returns the number of delayed rows of all kinds, and of messages that await a rekey. */
+  /** Returns the number of delayed rows of all kinds. */
   public long delayed() {
     return delayed;
   }
@@ -351,7 +351,7 @@ public final class Flow extends Ring.Link<Flow> {
     }
   }
 
-  /** Counts a message that is delayed or awaits a rekey. */
+  /** Counts a delayed row. */
   public void addDelayed(Place place, MessageMetadata message) {
     countDelayed(place, message, 1);
     if (place instanceof Place.Delayed(long due, _)) {

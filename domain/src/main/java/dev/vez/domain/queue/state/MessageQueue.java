@@ -317,7 +317,7 @@ public final class MessageQueue extends Ring.Link<MessageQueue> {
     return Collections.unmodifiableNavigableMap(blockedByLanes);
   }
 
-  /** Returns the number of delayed rows of all kinds, and of messages that await a rekey. */
+  /** Returns the number of delayed rows of all kinds. */
   public long delayed() {
     return delayed;
   }

@@ -7,15 +7,12 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The last purge, retry, redrive and rekey of a queue. {@link MessageQueue#setSweep} changes them.
- */
+/** The last purge, retry and redrive of a queue. {@link MessageQueue#setSweep} changes them. */
 public final class QueueSweeps {
 
   private @Nullable Sweep purge;
   private @Nullable Sweep retry;
   private @Nullable Sweep redrive;
-  private @Nullable Sweep rekey;
 
   QueueSweeps() {}
 
@@ -24,30 +21,16 @@ public final class QueueSweeps {
       case SweepTask.Purge _ -> purge = sweep;
       case SweepTask.Retry _ -> retry = sweep;
       case SweepTask.Redrive _ -> redrive = sweep;
-      case SweepTask.Rekey _ -> rekey = sweep;
     }
   }
 
-  /** Returns the last purge, retry, redrive and rekey, as far as they exist. */
+  /** Returns the last purge, retry and redrive, as far as they exist. */
   public List<Sweep> all() {
-    return Stream.of(purge, retry, redrive, rekey).flatMap(Stream::ofNullable).toList();
+    return Stream.of(purge, retry, redrive).flatMap(Stream::ofNullable).toList();
   }
 
   public @Nullable Sweep lastRedrive() {
     return redrive;
-  }
-
-  public @Nullable Sweep lastRekey() {
-    return rekey;
-  }
-
-  /**
-   * Whether a lease or delay that began at this log index may belong to a message classified by an
-   * earlier script.
-   */
-  public boolean needsRekey(long index) {
-    Sweep last = rekey;
-    return last != null && (last.isRunning() || index < last.endIndex());
   }
 
   /** Whether a purge is in progress. The other sweeps of the queue wait for its end. */

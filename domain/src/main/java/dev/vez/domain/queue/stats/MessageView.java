@@ -34,11 +34,7 @@ public record MessageView(
       String tenant, Place place, MessagePosition position, MessageMetadata message) {
     return new MessageView(
         Place.isPending(place) ? MessageState.PENDING : MessageState.DELAYED,
-        new MessageCursor(
-            place instanceof Place.Unkeyed ? null : tenant,
-            place.micros(),
-            position,
-            Place.laneOf(place)),
+        new MessageCursor(tenant, place.micros(), position, Place.laneOf(place)),
         tenant,
         position,
         message,

@@ -14,13 +14,11 @@ import dev.vez.domain.queue.state.Lease;
 import dev.vez.domain.queue.state.MessageQueue;
 import dev.vez.domain.queue.stats.MessagePage;
 import dev.vez.domain.queue.stats.MessageView;
-import dev.vez.domain.queue.stats.RekeyPage;
 import dev.vez.domain.record.DelayedMessageRecord;
 import dev.vez.domain.record.FlowRecord;
 import dev.vez.domain.record.MessageRecord;
 import dev.vez.domain.record.Sweep;
 import dev.vez.domain.record.UniqueKeyRecord;
-import dev.vez.domain.record.UnkeyedMessageRecord;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -36,7 +34,7 @@ public final class MessageBrowser {
   private static final MessagePosition END = new MessagePosition(Long.MAX_VALUE, Integer.MAX_VALUE);
 
   /** Time after the delays of all messages of a flow. */
-  private static final long LAST_MICROS = Place.UNKEYED.micros() - 1;
+  private static final long LAST_MICROS = Long.MAX_VALUE;
 
   private static final MessagePage NO_MESSAGES = new MessagePage(List.of(), null);
 
@@ -101,12 +99,8 @@ public final class MessageBrowser {
       long untilIndex,
       int max) {
     return switch (state) {
-      case PENDING -> byFlow(queue, state, onlyTenant, from, untilIndex, max);
+      case PENDING, DELAYED -> byFlow(queue, state, onlyTenant, from, untilIndex, max);
       case LEASED -> leased(queue, onlyTenant, from, untilIndex, max);
-      case DELAYED ->
-          from.micros() == Place.UNKEYED.micros()
-              ? unkeyed(queue, onlyTenant, from.position(), max)
-              : byFlow(queue, state, onlyTenant, from, untilIndex, max);
     };
   }
 
@@ -149,9 +143,6 @@ public final class MessageBrowser {
     if (kind.count(queue.delayed(), queue.kinds()) == 0) {
       return NO_MESSAGES;
     }
-    if (from.micros() == Place.UNKEYED.micros()) {
-      return unkeyed(queue, onlyTenant, from.position(), max);
-    }
     String first = onlyTenant == null ? from.tenant() : onlyTenant;
     List<String> tenants = new ArrayList<>(first == null ? List.of() : List.of(first));
     if (onlyTenant == null) {
@@ -190,12 +181,7 @@ public final class MessageBrowser {
         found,
         tenants.size() >= INSPECTED_MAX
             ? new MessageCursor(tenants.getLast(), LAST_MICROS, END)
-            : afterDelayed(queue));
-  }
-
-  /** Messages that await a rekey come last. */
-  private static @Nullable MessageCursor afterDelayed(MessageQueue queue) {
-    return queue.sweeps.lastRekey() == null ? null : unkeyedFrom(MessagePosition.NONE);
+            : null);
   }
 
   /** Returns the message with a unique key, or an empty page. */
@@ -237,57 +223,6 @@ public final class MessageBrowser {
         found.stream().filter(each -> each.message().id().equals(id)).toList(), null);
   }
 
-  /**
-   * Returns the next messages for which the script must run, or null if there are none.
-   *
-   * @param max maximum number of messages of each state, 1 or greater
-   */
-  public @Nullable RekeyPage nextToRekey(MessageQueue queue, long catalogueIndex, int max) {
-    Sweep rekey = queue.sweeps.lastRekey();
-    if (rekey == null || queue.sweeps.isPurging()) {
-      return null;
-    }
-    List<MessageView> messages =
-        new ArrayList<>(unkeyed(queue, null, MessagePosition.NONE, max).messages());
-    if (!rekey.isRunning()) {
-      return messages.isEmpty()
-          ? null
-          : new RekeyPage(catalogueIndex, rekey.id(), messages, rekey.next(), rekey.next(), false);
-    }
-    MessagePage pending = read(queue, rekey, max);
-    pending.messages().stream()
-        .filter(each -> !each.message().lane().isActive())
-        .forEach(messages::add);
-    return new RekeyPage(
-        catalogueIndex,
-        rekey.id(),
-        messages,
-        rekey.next(),
-        pending.next() == null ? rekey.next() : pending.next(),
-        pending.next() == null);
-  }
-
-  /** Returns messages that await a rekey, which count as delayed. */
-  private MessagePage unkeyed(
-      MessageQueue queue, @Nullable String onlyTenant, MessagePosition from, int max) {
-    if (queue.delayed() == 0) {
-      return NO_MESSAGES;
-    }
-    List<UnkeyedMessageRecord> page = group.reader.readUnkeyed(queue.id, from, max);
-    return new MessagePage(
-        page.stream()
-            .filter(each -> onlyTenant == null || onlyTenant.equals(each.tenant()))
-            .map(
-                each ->
-                    MessageView.of(each.tenant(), Place.UNKEYED, each.position(), each.message()))
-            .toList(),
-        page.size() < max ? null : unkeyedFrom(page.getLast().position().next()));
-  }
-
-  private static MessageCursor unkeyedFrom(MessagePosition position) {
-    return new MessageCursor(null, Place.UNKEYED.micros(), position);
-  }
-
   /** Returns pending or delayed messages, one flow after the other. */
   private MessagePage byFlow(
       MessageQueue queue,
@@ -300,13 +235,12 @@ public final class MessageBrowser {
       // Reading the flows could take long: the store may still contain many deleted rows.
       return NO_MESSAGES;
     }
-    MessageCursor afterLast = state == MessageState.DELAYED ? afterDelayed(queue) : null;
     List<MessageView> found = new ArrayList<>();
     String tenant = onlyTenant == null ? from.tenant() : onlyTenant;
     if (tenant != null) {
       MessageCursor next = readFlow(queue, state, tenant, from, untilIndex, max, found);
       if (next != null || onlyTenant != null) {
-        return new MessagePage(found, next == null ? afterLast : next);
+        return new MessagePage(found, next);
       }
     }
     int inspected = 0;
@@ -314,7 +248,7 @@ public final class MessageBrowser {
       List<FlowRecord> flows =
           group.reader.readFlows(queue.id, tenant, Math.min(max - inspected, FLOWS_PER_READ));
       if (flows.isEmpty()) {
-        return new MessagePage(found, afterLast);
+        return new MessagePage(found, null);
       }
       for (FlowRecord flow : flows) {
         tenant = flow.tenant();

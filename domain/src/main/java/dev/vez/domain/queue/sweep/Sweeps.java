@@ -4,7 +4,6 @@ import dev.vez.domain.command.CommandOutcome;
 import dev.vez.domain.command.PauseRedrive;
 import dev.vez.domain.command.StartSweep;
 import dev.vez.domain.config.Setting;
-import dev.vez.domain.effect.RekeyNeeded;
 import dev.vez.domain.effect.SweepFinished;
 import dev.vez.domain.id.QueueId;
 import dev.vez.domain.message.ErrorPattern;
@@ -35,8 +34,7 @@ import java.util.function.Predicate;
 
 /**
  * Purges, retries and redrives. Each is a cursor in the record of its queue. Each later entry
- * removes or moves a limited number of messages and advances the cursor. ({@link Rekeys} need the
- * leader to continue.)
+ * removes or moves a limited number of messages and advances the cursor.
  *
  * <p>A sweep only concerns messages whose positions are older than its ID. All messages that arrive
  * later have newer ones, also dead letters and redriven messages. A purge goes through the delayed
@@ -108,7 +106,6 @@ public final class Sweeps {
           return new StartSweep.AlreadyRunning();
         }
       }
-      case SweepTask.Rekey _ -> group.entry.effect(new RekeyNeeded(queue.id));
     }
     Sweep sweep =
         new Sweep(command.task(), group.entry.nextSweepId(), first, group.logTimeMicros());
@@ -139,8 +136,8 @@ public final class Sweeps {
   public void forget(MessageQueue queue) {
     deadlines.forget(queue);
     queue.sweeps.all().stream()
-        .filter(sweep -> sweep.isRunning() && !(sweep.task() instanceof SweepTask.Rekey))
-        .map(sweep -> new SweepFinished(queue.id, sweep.finished(group.entry.index())))
+        .filter(Sweep::isRunning)
+        .map(sweep -> new SweepFinished(queue.id, sweep.finished()))
         .forEach(group.entry::effect);
   }
 
@@ -175,7 +172,6 @@ public final class Sweeps {
                     message -> remove(queue, message, purge)));
         case SweepTask.Retry _ -> write(queue, retry(queue, sweep, max));
         case SweepTask.Redrive redrive -> write(queue, redrive(queue, sweep, redrive, max));
-        case SweepTask.Rekey _ -> throw new IllegalStateException("Only the leader can rekey");
       }
     }
     return deadlines.nextMicros() <= group.logTimeMicros();
@@ -187,7 +183,7 @@ public final class Sweeps {
    */
   private Sweep retry(MessageQueue queue, Sweep sweep, int max) {
     if (sweep.state() == MessageState.PENDING && !queue.settings().flag(Setting.KEEP_ORDER)) {
-      return sweep.finished(group.entry.index());
+      return sweep.finished();
     }
     return advance(
         queue,
@@ -205,7 +201,7 @@ public final class Sweeps {
    */
   private Sweep redrive(MessageQueue queue, Sweep sweep, SweepTask.Redrive redrive, int max) {
     if (!redrive.parent().equals(QueueId.NONE) && group.queue(redrive.parent()) == null) {
-      return sweep.finished(group.entry.index());
+      return sweep.finished();
     }
     long left = redrive.count() == 0 ? Long.MAX_VALUE : redrive.count() - sweep.changed();
     long allowed = Math.min(left, max);
@@ -219,7 +215,7 @@ public final class Sweeps {
     Sweep after = advance(queue, sweep, (int) allowed, message -> move(queue, message, redrive));
     long moved = after.changed() - sweep.changed();
     return moved == left
-        ? after.finished(group.entry.index())
+        ? after.finished()
         : after.restingUntil(fromMicros + moved * intervalMicros);
   }
 
@@ -235,7 +231,7 @@ public final class Sweeps {
     for (MessageView message : page.messages()) {
       if (concerns(queue, sweep, message)) {
         if (!action.test(message)) {
-          return sweep.advanced(message.cursor(), changed, 0);
+          return sweep.advanced(message.cursor(), changed);
         }
         if (message.state() != MessageState.LEASED || sweep.task().isReset()) {
           changed++;
@@ -243,13 +239,13 @@ public final class Sweeps {
       }
     }
     if (page.next() != null) {
-      return sweep.advanced(page.next(), changed, 0);
+      return sweep.advanced(page.next(), changed);
     }
-    Sweep after = sweep.advanced(sweep.next(), changed, 0);
+    Sweep after = sweep.advanced(sweep.next(), changed);
     return switch (after.state()) {
       case LEASED -> after.continuedWith(MessageState.DELAYED);
       case DELAYED -> after.continuedWith(MessageState.PENDING);
-      case PENDING -> after.finished(group.entry.index());
+      case PENDING -> after.finished();
     };
   }
 
@@ -265,7 +261,6 @@ public final class Sweeps {
                       || (purge.isCancellation() && !purge.isReset()));
           case SweepTask.Redrive redrive -> deadLetters.destinationOf(message, redrive) != null;
           case SweepTask.Retry _ -> waiting.awaitsRetry(locate(queue, message));
-          case SweepTask.Rekey _ -> true;
         }
         && (error == null || hasError(queue, message.message(), error));
   }
@@ -321,9 +316,6 @@ public final class Sweeps {
     schedule(queue);
     if (!sweep.isRunning()) {
       group.entry.effect(new SweepFinished(queue.id, sweep));
-      if (queue.sweeps.lastRekey() != null) {
-        group.entry.effect(new RekeyNeeded(queue.id)); // Rekeys wait for the end of a purge.
-      }
     }
   }
 }

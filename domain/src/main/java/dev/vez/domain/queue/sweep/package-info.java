@@ -1,6 +1,6 @@
 /**
  * Sweeps over the messages of a live queue, in bounded steps while producers and consumers
- * continue: purges, redrives and rekeys. Also shows the messages of a queue.
+ * continue: purges, retries and redrives. Also shows the messages of a queue.
  */
 @NullMarked
 package dev.vez.domain.queue.sweep;

@@ -2,21 +2,17 @@ package dev.vez.engine.admin;
 
 import dev.vez.domain.config.SharedLimitsSetting;
 import dev.vez.domain.id.QueueId;
-import dev.vez.domain.id.SweepId;
 import dev.vez.domain.message.MessageCursor;
 import dev.vez.domain.message.MessageState;
 import dev.vez.domain.queue.QueueQueries;
 import dev.vez.domain.queue.stats.FlowCounts;
 import dev.vez.domain.queue.stats.MessageView;
-import dev.vez.domain.record.Sweep;
-import dev.vez.domain.record.SweepTask;
 import dev.vez.engine.catalogue.CatalogueView;
 import dev.vez.engine.catalogue.QueueDescriptor;
 import dev.vez.engine.delivery.MessageSelection;
 import dev.vez.engine.delivery.QueueGroup;
 import dev.vez.engine.delivery.StoredMessage;
 import dev.vez.engine.hooks.ScriptRunner;
-import dev.vez.ports.api.RekeyProgress;
 import dev.vez.ports.api.ScriptPreview;
 import dev.vez.ports.hooks.EnqueueHook;
 import dev.vez.ports.hooks.EnqueueHookOutput;
@@ -30,11 +26,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.function.BiFunction;
-import org.jspecify.annotations.Nullable;
 
-/** Applies scripts to messages that are already in their queue, or shows what they would decide. */
-final class RekeyService {
+/** Shows what a script would decide about messages that are already in their queue. */
+final class ScriptPreviewService {
 
   /** Size of the payloads after which a preview ends. */
   private static final long PREVIEW_BYTES_MAX = 4 << 20;
@@ -44,61 +38,18 @@ final class RekeyService {
 
   private final CatalogueView catalogue;
   private final QueueGroup group;
-  private final BiFunction<QueueId, SweepId, List<RekeyProgress.Failure>> failures;
   private final HookCompiler compiler;
   private final Executor executor;
 
   /**
-   * @param failures returns the first failures of a rekey
    * @param executor may run scripts
    */
-  RekeyService(
-      QueueGroup group,
-      BiFunction<QueueId, SweepId, List<RekeyProgress.Failure>> failures,
-      HookCompiler compiler,
-      Executor executor) {
+  ScriptPreviewService(QueueGroup group, HookCompiler compiler, Executor executor) {
+
     this.catalogue = group.catalogue().queues();
     this.group = group;
-    this.failures = failures;
     this.compiler = compiler;
     this.executor = executor;
-  }
-
-  /** Starts a rekey, and returns its progress. */
-  void start(String name, CompletableFuture<Result<RekeyProgress>> answer) {
-    QueueDescriptor queue = find(name, answer);
-    if (queue != null) {
-      new SweepRequest<>(
-              queue,
-              new SweepTask.Rekey(),
-              id -> new RekeyProgress(id.toString(), 0, 0, false, List.of()))
-          .submitTo(group, answer);
-    }
-  }
-
-  /** Returns the progress of the last rekey. */
-  void progress(String name, CompletableFuture<Result<RekeyProgress>> answer) {
-    QueueDescriptor queue = find(name, answer);
-    if (queue != null) {
-      CompletableFuture<Void> _ =
-          group
-              .<RekeyProgress>ask(
-                  queries ->
-                      queries
-                          .rekey(queue.id())
-                          .map(rekey -> progress(queue.id(), rekey))
-                          .orElse(new RekeyProgress("", 0, 0, true, List.of())))
-              .thenAccept(answer::complete);
-    }
-  }
-
-  private RekeyProgress progress(QueueId queue, Sweep rekey) {
-    return new RekeyProgress(
-        rekey.id().toString(),
-        rekey.changed(),
-        rekey.failed(),
-        !rekey.isRunning(),
-        failures.apply(queue, rekey.id()));
   }
 
   /**
@@ -134,8 +85,10 @@ final class RekeyService {
       String script,
       boolean isRestricted,
       CompletableFuture<Result<ScriptPreview.Sample>> answer) {
-    QueueDescriptor queue = find(name, answer);
-    if (queue != null) {
+    QueueDescriptor queue = catalogue.find(name);
+    if (queue == null) {
+      answer.complete(Result.rejected(new Rejection.QueueNotFound(name)));
+    } else {
       CompletableFuture<Void> _ =
           group
               .<Sample>ask(queries -> sample(queries, queue.id()))
@@ -270,14 +223,5 @@ final class RekeyService {
       case HookResult.Failed<EnqueueHookOutput>(_, var reason) ->
           new ScriptPreview(view.message().id(), present, null, reason);
     };
-  }
-
-  /** Returns a queue. If it does not exist, rejects the call and returns null. */
-  private <T> @Nullable QueueDescriptor find(String name, CompletableFuture<Result<T>> answer) {
-    QueueDescriptor queue = catalogue.find(name);
-    if (queue == null) {
-      answer.complete(Result.rejected(new Rejection.QueueNotFound(name)));
-    }
-    return queue;
   }
 }
