@@ -281,7 +281,7 @@ func (a Admin) PurgeMessages(ctx context.Context, request *vezpb.PurgeMessagesRe
 //
 // A message belongs to the tenant if its producer has named the tenant, or a script has chosen it. The call
 // reads all stored messages, so it may take long. After a timeout or UNAVAILABLE, repeat it until it
-// succeeds. With cells, call each cell.
+// succeeds.
 //
 // Requires admin permission for all queues.
 //
@@ -343,24 +343,24 @@ func (a Admin) ReadCheckpoint(ctx context.Context, request *vezpb.ReadCheckpoint
 	return response, a.call(ctx, "ReadCheckpoint", request, response)
 }
 
-// SetConfig sets or removes an entry of the runtime configuration, which scripts read with `vez.get`. A key that
-// Fila defines, such as `throttle.NAME`, overrides the corresponding setting. Requires admin permission
-// for all queues.
+// SetConfig sets or removes an entry of the runtime configuration, which scripts read with `vez.get`. The key
+// `throttle.NAME` with the value `RATE,BURST` overrides the rate of the shared limit `NAME`. Requires admin
+// permission for all queues.
 //
-// INVALID_ARGUMENT: the key or the value is too long, or the value of a setting is invalid.
+// INVALID_ARGUMENT: the key or the value is too long, or is not valid for a key that the broker uses.
 func (a Admin) SetConfig(ctx context.Context, request *vezpb.SetConfigRequest) (*vezpb.SetConfigResponse, error) {
 	response := &vezpb.SetConfigResponse{}
 	return response, a.call(ctx, "SetConfig", request, response)
 }
 
-// GetConfig returns an entry of the runtime configuration. Requires admin permission for all queues, or view
-// permission for the queue that the key concerns.
+// GetConfig returns an entry of the runtime configuration. Requires admin permission for all queues.
 func (a Admin) GetConfig(ctx context.Context, request *vezpb.GetConfigRequest) (*vezpb.GetConfigResponse, error) {
 	response := &vezpb.GetConfigResponse{}
 	return response, a.call(ctx, "GetConfig", request, response)
 }
 
-// ListConfig lists the entries of the runtime configuration that the caller may read, at most 10,000, ordered by key.
+// ListConfig lists the entries of the runtime configuration in the order of their keys, at most 10,000. Requires admin
+// permission for all queues.
 func (a Admin) ListConfig(ctx context.Context, request *vezpb.ListConfigRequest) (*vezpb.ListConfigResponse, error) {
 	response := &vezpb.ListConfigResponse{}
 	return response, a.call(ctx, "ListConfig", request, response)

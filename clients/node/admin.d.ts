@@ -252,7 +252,7 @@ export interface AdminCalls {
    *
    * A message belongs to the tenant if its producer has named the tenant, or a script has chosen it. The call
    * reads all stored messages, so it may take long. After a timeout or UNAVAILABLE, repeat it until it
-   * succeeds. With cells, call each cell.
+   * succeeds.
    *
    * Requires admin permission for all queues.
    *
@@ -308,22 +308,22 @@ export interface AdminCalls {
   readCheckpoint(request?: Input<ReadCheckpointRequest>): Promise<ReadCheckpointResponse>;
 
   /**
-   * Sets or removes an entry of the runtime configuration, which scripts read with `vez.get`. A key that
-   * Fila defines, such as `throttle.NAME`, overrides the corresponding setting. Requires admin permission
-   * for all queues.
+   * Sets or removes an entry of the runtime configuration, which scripts read with `vez.get`. The key
+   * `throttle.NAME` with the value `RATE,BURST` overrides the rate of the shared limit `NAME`. Requires admin
+   * permission for all queues.
    *
-   * INVALID_ARGUMENT: the key or the value is too long, or the value of a setting is invalid.
+   * INVALID_ARGUMENT: the key or the value is too long, or is not valid for a key that the broker uses.
    */
   setConfig(request?: Input<SetConfigRequest>): Promise<SetConfigResponse>;
 
   /**
-   * Returns an entry of the runtime configuration. Requires admin permission for all queues, or view
-   * permission for the queue that the key concerns.
+   * Returns an entry of the runtime configuration. Requires admin permission for all queues.
    */
   getConfig(request?: Input<GetConfigRequest>): Promise<GetConfigResponse>;
 
   /**
-   * Lists the entries of the runtime configuration that the caller may read, at most 10,000, ordered by key.
+   * Lists the entries of the runtime configuration in the order of their keys, at most 10,000. Requires admin
+   * permission for all queues.
    */
   listConfig(request?: Input<ListConfigRequest>): Promise<ListConfigResponse>;
 
@@ -1128,8 +1128,7 @@ export type ListConfigRequest = {
   prefix: string;
   /**
    * Lists only keys after this one. To read a long list, repeat the call with the last key of each response
-   * until a response is empty. This requires admin permission for all queues: for other callers, a response
-   * can be empty before the end.
+   * until a response is empty.
    */
   startAfter: string;
 };

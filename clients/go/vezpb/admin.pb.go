@@ -2950,8 +2950,7 @@ type ListConfigRequest struct {
 	// Lists only keys that begin with this prefix; empty for all.
 	Prefix string `protobuf:"bytes,1,opt,name=prefix,proto3" json:"prefix,omitempty"`
 	// Lists only keys after this one. To read a long list, repeat the call with the last key of each response
-	// until a response is empty. This requires admin permission for all queues: for other callers, a response
-	// can be empty before the end.
+	// until a response is empty.
 	StartAfter string `protobuf:"bytes,2,opt,name=start_after,json=startAfter,proto3" json:"start_after,omitempty"`
 }
 

@@ -12,7 +12,6 @@ import dev.vez.protos.fila.v1.EnqueueRequest;
 import dev.vez.protos.fila.v1.FilaAdminGrpc;
 import dev.vez.protos.fila.v1.FilaServiceGrpc;
 import dev.vez.protos.fila.v1.Message;
-import dev.vez.protos.fila.v1.SetConfigRequest;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.ClientCall;
@@ -76,13 +75,6 @@ public final class RawCalls {
         client,
         FilaAdminGrpc.getDeleteQueueMethod(),
         DeleteQueueRequest.newBuilder().setQueue(queue).build());
-  }
-
-  public static CompletableFuture<?> setConfig(VezClient client, String key, String value) {
-    return call(
-        client,
-        FilaAdminGrpc.getSetConfigMethod(),
-        SetConfigRequest.newBuilder().setKey(key).setValue(value).build());
   }
 
   public static CompletableFuture<?> enqueue(

@@ -3,13 +3,10 @@ package dev.vez.app.config;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.vez.domain.config.Setting;
-import dev.vez.domain.config.Target;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.Locale;
-import java.util.Objects;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
@@ -23,7 +20,7 @@ class SettingsReferenceTest {
 
   @Test
   void shouldDescribeAllSettings() throws IOException {
-    String page = with(with(Files.readString(PAGE), "settings", settings()), "keys", keys());
+    String page = withTable(Files.readString(PAGE));
     if ("write".equals(System.getProperty("vez.docs"))) {
       Files.writeString(PAGE, page);
     }
@@ -54,26 +51,11 @@ class SettingsReferenceTest {
     return table.toString();
   }
 
-  private static String keys() {
-    List<Target> targets =
-        List.of(
-            Target.ofQueue("QUEUE"), Target.ofTenant("QUEUE", "TENANT"), Target.ofLimit("LIMIT"));
-    StringBuilder table = new StringBuilder("| setting | keys |\n|---|---|\n");
-    for (Setting setting : Setting.all()) {
-      List<String> keys =
-          targets.stream().map(setting::configKey).filter(Objects::nonNull).toList();
-      if (!keys.isEmpty()) {
-        table.append("| `%s` | `%s` |\n".formatted(setting.path(), String.join("`, `", keys)));
-      }
-    }
-    return table.toString();
-  }
-
-  private static String with(String page, String name, String table) {
-    String start = "<!-- " + name + ": written by SettingsReferenceTest -->\n";
+  private static String withTable(String page) {
+    String start = "<!-- settings: written by SettingsReferenceTest -->\n";
     assertThat(page).contains(start);
     return page.substring(0, page.indexOf(start) + start.length())
-        + table
-        + page.substring(page.indexOf("<!-- end of " + name));
+        + settings()
+        + page.substring(page.indexOf("<!-- end of settings"));
   }
 }

@@ -2,9 +2,14 @@ package dev.vez.cli.config;
 
 import dev.vez.cli.support.BrokerCommand;
 import dev.vez.cli.support.BrokerSession;
+import dev.vez.cli.support.CommandFailure;
 import dev.vez.cli.support.TerminalText;
+import dev.vez.domain.config.Target;
+import dev.vez.engine.admin.RemovedConfigKeys;
+import dev.vez.protos.vez.v1.ListQueuesRequest;
 import dev.vez.protos.vez.v1.SetConfigRequest;
 import dev.vez.protos.vez.v1.VezAdminGrpc;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
@@ -17,9 +22,8 @@ import picocli.CommandLine.Parameters;
       "",
       "Scripts read the value with vez.get(key). These keys configure the broker:",
       "  idempotency.window_ms   how long idempotency keys are remembered",
-      "Fila's setting names, such as throttle.NAME, also work; they are equivalent to vez"
-          + " queue set, vez tenant set and vez limit set. A key that looks like a typo is"
-          + " rejected.",
+      "  throttle.NAME           RATE,BURST of a shared limit, as with vez limit set",
+      "A key that looks like a typo is rejected.",
       "",
       "Examples:",
       "  vez config set plan.acme gold",
@@ -29,9 +33,9 @@ final class ConfigSetCommand extends BrokerCommand {
 
   private static final Pattern OF_BROKER =
       Pattern.compile(
-          "(throttle|concurrency|paused|idempotency)\\..+|(backlog|weight)\\..+/.+"
-              + "|queue\\..+\\.(max_attempts|max_per_consumer|max_retry_delay_ms|fair_by)"
-              + "|backup\\.(latest|broker)|groups\\.per_queue|upgrade\\.hold");
+          "(throttle|idempotency)\\..+|backup\\.(latest|broker)|groups\\.per_queue|upgrade\\.hold");
+
+  private static final Pattern THROTTLE_WITH_SLASH = Pattern.compile("throttle\\.([^/]+)/([^*]+)");
 
   @Parameters(index = "0", paramLabel = "KEY", description = "Key, up to 256 bytes.")
   private String key = "";
@@ -44,6 +48,7 @@ final class ConfigSetCommand extends BrokerCommand {
 
   @Override
   protected void run(BrokerSession session) {
+    rejectRateOfTenant(session);
     String name = "\"" + TerminalText.of(key) + "\"";
     print(
         session.call(
@@ -55,5 +60,31 @@ final class ConfigSetCommand extends BrokerCommand {
     if (!value.isEmpty() && !OF_BROKER.matcher(key).matches()) {
       err().println("Note: this key is not a broker setting; only scripts can read it");
     }
+  }
+
+  /**
+   * The broker takes {@code throttle.A/B} for the shared limit {@code A/B}, as Fila does. But if
+   * {@code A} is a queue, the user almost certainly means its tenant.
+   */
+  private void rejectRateOfTenant(BrokerSession session) {
+    Matcher parts = THROTTLE_WITH_SLASH.matcher(key);
+    if (parts.matches() && isQueue(session, parts.group(1))) {
+      Target tenant = Target.ofTenant(parts.group(1), parts.group(2));
+      throw new CommandFailure(
+          "this key does not limit a tenant of queue \"%s\"%nFor the tenant, use: %s%nFor a shared limit with this name, use: %s"
+              .formatted(
+                  tenant.queue(),
+                  TerminalText.of(RemovedConfigKeys.rateCommand(tenant, value)),
+                  TerminalText.of(
+                      RemovedConfigKeys.rateCommand(Target.ofLimit(tenant.name()), value))));
+    }
+  }
+
+  private static boolean isQueue(BrokerSession session, String name) {
+    return session
+        .call(VezAdminGrpc.getListQueuesMethod(), ListQueuesRequest.getDefaultInstance())
+        .getQueuesList()
+        .stream()
+        .anyMatch(queue -> queue.getName().equals(name));
   }
 }

@@ -6,8 +6,8 @@ import dev.vez.cli.settings.SettingsLists;
 import dev.vez.cli.support.BrokerSession;
 import dev.vez.domain.catalogue.Catalogue;
 import dev.vez.domain.config.NamePatterns;
-import dev.vez.domain.config.Setting;
 import dev.vez.domain.config.Target;
+import dev.vez.domain.config.ThrottleKey;
 import dev.vez.engine.catalogue.ConfigView;
 import dev.vez.protos.vez.v1.ApiKey;
 import dev.vez.protos.vez.v1.ConfigEntry;
@@ -21,14 +21,13 @@ import dev.vez.protos.vez.v1.VezAdminGrpc;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
-import java.util.Objects;
 import java.util.TreeMap;
 
 /**
  * A broker's current values for everything that {@link Definitions} can contain.
  *
  * @param targets all queues including dead-letter queues, and other targets that have settings
- * @param config values of the runtime configuration by key, including settings under Fila's names
+ * @param config values of the runtime configuration by key, including throttle keys
  * @param apiKeys API keys except superadmins, who need no permissions; oldest first
  * @param groups the named Raft groups
  */
@@ -98,12 +97,8 @@ record BrokerState(
     portable.targets().replaceAll(this::withoutLoneBurst);
     portable.targets().keySet().removeIf(this::isCreatedWithAnother);
     apiKeys.forEach(key -> portable.apiKeys().put(key.getName(), key));
-    for (Target target : targets.keySet()) {
-      Setting.all().stream()
-          .map(setting -> setting.configKey(target))
-          .filter(Objects::nonNull)
-          .forEach(portable.config()::remove);
-    }
+    // The settings of shared limits contain their rates.
+    portable.config().keySet().removeIf(key -> ThrottleKey.limitOf(key) != null);
     // Importing these would give another broker this broker's name, backup time and upgrade hold.
     portable.config().remove(ConfigView.BACKUP_BROKER);
     portable.config().remove(ConfigView.LATEST_BACKUP);

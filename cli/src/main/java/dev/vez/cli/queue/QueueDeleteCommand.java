@@ -13,7 +13,10 @@ import picocli.CommandLine.Parameters;
 /** {@code vez queue delete}. */
 @Command(
     name = "delete",
-    description = "Permanently deletes a queue, its dead-letter queue and all their messages.",
+    description = {
+      "Permanently deletes a queue, its dead-letter queue and all their messages.",
+      "Overrides of limits, weights and pauses remain, and apply to the next queue with this name. Reset them first if they should not."
+    },
     footer = {"", "Example:", "  vez queue delete orders --yes"})
 final class QueueDeleteCommand extends BrokerCommand {
 

@@ -241,14 +241,12 @@ public final class Catalogue {
   /**
    * Returns why this group cannot store settings, or null if it can. A named group never loses a
    * name, so its leader has checked the names.
-   *
-   * @param isNewName whether the change gives a missing queue its first settings, or creates it
    */
-  private ChangeSettings.@Nullable Outcome checkGroup(SettingsRecord after, boolean isNewName) {
+  private ChangeSettings.@Nullable Outcome checkGroup(SettingsRecord after, boolean isNewQueue) {
     ConfigRecord perQueue = config.get(DirectoryRecord.PER_QUEUE_KEY);
     return fence().isClosed()
         ? new ChangeSettings.WrongGroup()
-        : directory.check(after, isNewName && perQueue != null && perQueue.value().equals("true"));
+        : directory.check(after, isNewQueue && perQueue != null && perQueue.value().equals("true"));
   }
 
   // Queues and settings
@@ -263,14 +261,12 @@ public final class Catalogue {
     if (queue != null && change.mode() == SettingsChange.Mode.CREATE) {
       return new ChangeSettings.NameTaken();
     }
+    boolean isNewQueue = queue == null && change.createsQueue();
     SettingsRecord before = settings.of(target);
     SettingsRecord after = before.with(change);
     ChangeSettings.Outcome invalid = SettingsRules.check(after, settings::of);
     if (invalid == null) {
-      invalid =
-          checkGroup(
-              after,
-              queue == null && before.isEmpty() && (change.createsQueue() || !after.isEmpty()));
+      invalid = checkGroup(after, isNewQueue);
     }
     if (invalid != null) {
       return invalid;
@@ -285,7 +281,7 @@ public final class Catalogue {
     }
     write(before, after);
     settings.apply(change, queue == null ? QueueId.NONE : queue.id()).forEach(group);
-    if (queue == null && change.createsQueue()) {
+    if (isNewQueue) {
       create(target.queue(), change.clientId());
     }
     return new ChangeSettings.Changed(after, settings.of(target.parent()));
@@ -393,7 +389,7 @@ public final class Catalogue {
     changes.remove(sum.get(), record);
     names.remove(record);
     for (SettingsRecord before : settings.withTenants(record.name())) {
-      SettingsRecord after = before.afterDeletion(!record.clientId().isEmpty());
+      SettingsRecord after = before.afterDeletion();
       write(before, after);
       settings.put(after);
     }

@@ -2,10 +2,13 @@ package dev.vez.domain.catalogue;
 
 import dev.vez.domain.command.SetConfig;
 import dev.vez.domain.config.ConfigLimits;
+import dev.vez.domain.config.Setting;
+import dev.vez.domain.config.Settings;
 import dev.vez.domain.config.Target;
 import dev.vez.domain.record.ConfigRecord;
 import dev.vez.domain.record.SettingsRecord;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -25,14 +28,22 @@ final class ConfigUsage {
     }
 
     /**
-     * Counts the entries for a record's settings, at least one. Settings that are deleted with
-     * their queue count as queue memory instead, so a full configuration never blocks a new queue.
+     * Counts an entry for each setting, or for a rate with its burst. Settings that are deleted
+     * with their queue count as queue memory instead, so a full configuration never blocks a new
+     * queue.
      */
     static Size of(SettingsRecord record) {
-      SettingsRecord counted =
-          record.target().kind() == Target.Kind.QUEUE ? record.afterDeletion(false) : record;
-      Size least = counted.isEmpty() ? ZERO : new Size(1, bytesOf(record.target().name()));
-      return counted.configEntries().stream().map(Size::of).reduce(Size::plus).orElse(least);
+      Settings counted =
+          (record.target().kind() == Target.Kind.QUEUE ? record.afterDeletion() : record).own();
+      List<Setting> present = counted.present();
+      long bursts =
+          present.stream()
+              .map(Setting::burst)
+              .filter(burst -> burst != null && counted.has(burst))
+              .count();
+      long entries = present.size() - bursts;
+      return new Size(
+          entries, entries * bytesOf(record.target().name()) + bytesOf(record.rateText()));
     }
 
     Size plus(Size other) {

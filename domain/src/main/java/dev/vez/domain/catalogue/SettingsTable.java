@@ -17,7 +17,6 @@ import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /** The settings of all targets, and the resulting changes to queues and limits. */
 public final class SettingsTable {
@@ -113,9 +112,6 @@ public final class SettingsTable {
         && !after.own().flag(Setting.PAUSED)) {
       changes.others.add(new CatalogueChange.EndPause(target.key()));
     }
-    if (target.kind() == Target.Kind.TENANT && !Objects.equals(bucket(before), bucket(after))) {
-      changes.rate(target.name(), bucket(after));
-    }
     return changes.toList();
   }
 
@@ -125,16 +121,6 @@ public final class SettingsTable {
     return Stream.of(record.declared(), record.overridden())
         .map(layer -> layer.values().only(each -> isLimit || each.path().startsWith("per_tenant")))
         .toList();
-  }
-
-  /**
-   * In Fila, {@code throttle.A/B} limits the shared limit {@code A/B}. So this entry sets the rate
-   * of the shared limit with this name, and not only the rate of the tenant.
-   */
-  private static @Nullable RateLimit bucket(SettingsRecord tenant) {
-    String key = Setting.RATE.configKey(tenant.target());
-    String text = key == null ? null : tenant.text(key);
-    return text == null ? null : RateLimit.parse(text);
   }
 
   /**
@@ -195,7 +181,11 @@ public final class SettingsTable {
           !Objects.equals(before.rate(), after.rate()) || isNamed.test(Setting.RATE);
       if (target.kind() == Target.Kind.LIMIT) {
         if (isNewRate) {
-          rate(target.key(), after.rate());
+          RateLimit rate = after.rate();
+          others.add(
+              rate == null
+                  ? new CatalogueChange.RemoveRate(target.key())
+                  : new CatalogueChange.SetRate(target.key(), rate));
         }
         if (before.concurrency() != after.concurrency() || isNamed.test(Setting.CONCURRENCY)) {
           others.add(new CatalogueChange.SetConcurrency(target.key(), after.concurrency()));
@@ -211,13 +201,6 @@ public final class SettingsTable {
           values.add(new CatalogueChange.TenantValue(key, setting, after.get(setting)));
         }
       }
-    }
-
-    void rate(String name, @Nullable RateLimit rate) {
-      others.add(
-          rate == null
-              ? new CatalogueChange.RemoveRate(name)
-              : new CatalogueChange.SetRate(name, rate));
     }
 
     List<CatalogueChange> toList() {

@@ -10,7 +10,6 @@ import dev.vez.domain.id.QueueId;
 import dev.vez.domain.message.Bytes;
 import dev.vez.domain.record.ApiKeyRecord;
 import dev.vez.domain.record.CatalogueRecord;
-import dev.vez.domain.record.ConfigRecord;
 import dev.vez.domain.record.MemberRecord;
 import dev.vez.domain.record.QueueRecord;
 import dev.vez.domain.record.SettingsRecord;
@@ -37,8 +36,7 @@ final class CatalogueCodec {
     writeNumbers(4, r.declared().restricted(), out);
     write(6, r.overridden().values(), out);
     writeNumbers(8, r.overridden().restricted(), out);
-    out.messages(10, r.texts(), (text, to) -> to.text(1, text.name()).text(2, text.value()));
-    out.text(12, r.clientId());
+    out.text(10, r.rateText()).text(12, r.clientId());
   }
 
   static SettingsRecord readLayers(Target target, FieldReader in) {
@@ -46,7 +44,7 @@ final class CatalogueCodec {
         target,
         new SettingsRecord.Layer(readSettings(2, in), readNumbers(4, in)),
         new SettingsRecord.Layer(readSettings(6, in), readNumbers(8, in)),
-        in.messages(10, text -> new ConfigRecord(text.text(1), text.text(2))),
+        in.text(10),
         in.text(12));
   }
 
@@ -54,7 +52,7 @@ final class CatalogueCodec {
     out.text(1, change.target().queue()).text(2, change.target().key());
     write(4, change.settings(), out.number(3, change.mode().number()));
     writeNumbers(5, change.clear(), out);
-    out.text(6, change.text()).text(7, change.clientId());
+    out.text(6, change.rateText()).text(7, change.clientId());
     change.clearEntries().forEach(entry -> out.element(8, entry));
   }
 

@@ -37,16 +37,14 @@ public enum Setting {
       integer(0, 999_999),
       20L,
       Scope.QUEUE,
-      "Failed attempts after which a message becomes a dead letter; 0 for no limit.",
-      "queue.%s.max_attempts"),
+      "Failed attempts after which a message becomes a dead letter; 0 for no limit."),
   MAX_RETRY_DELAY(
       4,
       "max_retry_delay_ms",
       duration(0, NackVerdict.Retry.DELAY_MILLIS_MAX),
       600_000L,
       Scope.QUEUE,
-      "Longest backoff before a retry; 0 to retry at once.",
-      "queue.%s.max_retry_delay_ms"),
+      "Longest backoff before a retry; 0 to retry at once."),
   DELAY(
       5,
       "delay_ms",
@@ -67,8 +65,7 @@ public enum Setting {
       choice("messages", "time"),
       "messages",
       Scope.QUEUE,
-      "Whether tenants get equal numbers of messages or equal worker time.",
-      "queue.%s.fair_by"),
+      "Whether tenants get equal numbers of messages or equal worker time."),
   KEEP_ORDER(
       8,
       "keep_order",
@@ -134,8 +131,7 @@ public enum Setting {
       integer(1, 999_999),
       null,
       Scope.QUEUE,
-      "Maximum number of unsettled messages of one `Consume` stream of `fila.v1`.",
-      "queue.%s.max_per_consumer"),
+      "Maximum number of unsettled messages of one `Consume` stream of `fila.v1`."),
   ON_ENQUEUE(
       13,
       "on_enqueue",
@@ -156,24 +152,21 @@ public enum Setting {
       integer(0, 1_000_000),
       null,
       Scope.QUEUE_LIMIT,
-      "Maximum number of running jobs of each tenant.",
-      "concurrency.%s/*"),
+      "Maximum number of running jobs of each tenant."),
   PER_TENANT_RATE(
       16,
       "per_tenant.rate",
       SettingType.DECIMAL,
       null,
       Scope.QUEUE_LIMIT,
-      "Maximum number of deliveries per second for each tenant.",
-      "throttle.%s/*"),
+      "Maximum number of deliveries per second for each tenant."),
   PER_TENANT_BURST(
       17,
       "per_tenant.burst",
       SettingType.DECIMAL,
       null,
       Scope.QUEUE_LIMIT,
-      "Largest burst of deliveries for each tenant. Defaults to one second's worth, at least 1.",
-      "throttle.%s/*"),
+      "Largest burst of deliveries for each tenant. Defaults to one second's worth, at least 1."),
   PER_TENANT_BACKLOG(
       18,
       "per_tenant.backlog",
@@ -182,8 +175,7 @@ public enum Setting {
       Scope.QUEUE_LIMIT,
       "Maximum number of waiting messages of each tenant: pending, scheduled and retrying messages,"
           + " schedules, and follow-ups of batches. Further messages are rejected. With an API"
-          + " key that is bound to the tenant, it also limits dead letters, outcomes and keys.",
-      "backlog.%s/*"),
+          + " key that is bound to the tenant, it also limits dead letters, outcomes and keys."),
   PER_LANE_CONCURRENCY(
       50,
       "per_lane.concurrency",
@@ -205,48 +197,42 @@ public enum Setting {
       SettingType.BOOLEAN,
       false,
       Scope.ANY,
-      "Whether deliveries are paused. Messages are still accepted.",
-      "paused.%s"),
+      "Whether deliveries are paused. Messages are still accepted."),
   CONCURRENCY(
       20,
       "concurrency",
       PER_TENANT_CONCURRENCY.type,
       null,
       Scope.TENANT_OR_LIMIT,
-      "Maximum number of running jobs. Lowering the limit does not stop running jobs.",
-      "concurrency.%s"),
+      "Maximum number of running jobs. Lowering the limit does not stop running jobs."),
   RATE(
       21,
       "rate",
       SettingType.DECIMAL,
       null,
       Scope.TENANT_OR_LIMIT,
-      "Maximum number of deliveries per second, or of units if messages have amounts.",
-      "throttle.%s"),
+      "Maximum number of deliveries per second, or of units if messages have amounts."),
   BURST(
       22,
       "burst",
       SettingType.DECIMAL,
       null,
       Scope.TENANT_OR_LIMIT,
-      "Largest burst of deliveries or units. Defaults to one second's worth, at least 1.",
-      "throttle.%s"),
+      "Largest burst of deliveries or units. Defaults to one second's worth, at least 1."),
   BACKLOG(
       23,
       "backlog",
       PER_TENANT_BACKLOG.type,
       null,
       Scope.TENANT,
-      "Maximum number of waiting messages, counted as for `per_tenant.backlog`.",
-      "backlog.%s"),
+      "Maximum number of waiting messages, counted as for `per_tenant.backlog`."),
   WEIGHT(
       24,
       "weight",
       integer(1, Integer.MAX_VALUE),
       null,
       Scope.TENANT,
-      "The tenant's share is proportional to its weight. Defaults to the script's weight, or 1.",
-      "weight.%s");
+      "The tenant's share is proportional to its weight. Defaults to the script's weight, or 1.");
 
   /** The value of a numeric setting that is not set and has no default. */
   public static final long UNSET = -1;
@@ -269,7 +255,6 @@ public enum Setting {
   private final @Nullable Object defaultValue;
   private final Scope scope;
   private final String help;
-  private final @Nullable String configKey;
 
   Setting(
       int number,
@@ -278,24 +263,12 @@ public enum Setting {
       @Nullable Object defaultValue,
       Scope scope,
       String help) {
-    this(number, path, type, defaultValue, scope, help, null);
-  }
-
-  Setting(
-      int number,
-      String path,
-      SettingType type,
-      @Nullable Object defaultValue,
-      Scope scope,
-      String help,
-      @Nullable String configKey) {
     this.number = number;
     this.path = path;
     this.type = type;
     this.defaultValue = defaultValue;
     this.scope = scope;
     this.help = help;
-    this.configKey = configKey;
   }
 
   /** Returns all settings, in the order of the table. */
@@ -393,11 +366,6 @@ public enum Setting {
     return this == RATE ? BURST : this == PER_TENANT_RATE ? PER_TENANT_BURST : null;
   }
 
-  /** Returns the form of {@link #configKey}, with {@code %s} for the target, or null. */
-  public @Nullable String configKeyPattern() {
-    return configKey;
-  }
-
   /** Returns the queue's {@code per_tenant} counterpart of this setting, or null. */
   public @Nullable Setting perTenant() {
     return switch (this) {
@@ -407,20 +375,5 @@ public enum Setting {
       case BACKLOG -> PER_TENANT_BACKLOG;
       default -> null;
     };
-  }
-
-  /**
-   * Returns the key under which Fila's {@code SetConfig} overrides the setting of a target, or null
-   * if there is none. A rate and its burst share a key.
-   */
-  public @Nullable String configKey(Target target) {
-    // In a key, paused.NAME is a queue, and an asterisk after the slash is a wildcard.
-    boolean isAmbiguous =
-        target.kind() == Target.Kind.LIMIT
-            ? this == PAUSED
-            : target.key().contains(TenantSettings.EACH_TENANT);
-    return configKey == null || isAmbiguous || !appliesTo(target.kind())
-        ? null
-        : configKey.replace("%s", target.name());
   }
 }

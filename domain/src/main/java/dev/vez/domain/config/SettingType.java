@@ -131,7 +131,7 @@ public record SettingType(Kind kind, long min, long max, List<String> choices) {
         return "Expected " + expected() + entry + " is \"" + name + "\"";
       }
       String literal = name.contains("*") ? name : name.replace(TENANT_PLACEHOLDER, "");
-      if (literal.contains("{") || literal.contains("}") || !LimitName.parse(name).isValid()) {
+      if (literal.contains("{") || literal.contains("}") || !LimitName.isValid(name)) {
         return "Expected names like llm:tokens, customer:{tenant} or endpoint:*"
             + (entry + " is \"" + name + "\"");
       }

@@ -7,7 +7,7 @@ import java.util.List;
  *
  * @param settings the values to declare or override
  * @param clear the overrides to remove, or for {@link Mode#MERGE} the declared settings
- * @param text for {@link Mode#SET_CONFIG}: the value as the caller wrote it; otherwise empty
+ * @param rateText the value of a {@link ThrottleKey} as the caller wrote it; otherwise empty
  * @param clientId the caller's client if the caller administers only some queues; otherwise empty
  * @param clearEntries for {@link Mode#MERGE}: the entries of maps to remove, as in {@code
  *     tags.owner}
@@ -17,7 +17,7 @@ public record SettingsChange(
     Mode mode,
     Settings settings,
     List<Setting> clear,
-    String text,
+    String rateText,
     String clientId,
     List<String> clearEntries) {
 
@@ -31,10 +31,8 @@ public record SettingsChange(
     CREATE(3),
     /** Sets and removes overrides. The queue of the target must exist. */
     OVERRIDE(4),
-    /** Overrides as Fila's {@code SetConfig} does, also before the queue exists. */
-    SET_CONFIG(5),
     /** Sets and removes declared settings, and entries of maps. The queue must exist. */
-    MERGE(6);
+    MERGE(5);
 
     private final int number;
 
@@ -59,9 +57,9 @@ public record SettingsChange(
       Mode mode,
       Settings settings,
       List<Setting> clear,
-      String text,
+      String rateText,
       String clientId) {
-    this(target, mode, settings, clear, text, clientId, List.of());
+    this(target, mode, settings, clear, rateText, clientId, List.of());
   }
 
   /** Returns a change that removes no overrides, by an admin of all queues. */
@@ -84,13 +82,13 @@ public record SettingsChange(
     if (client.isEmpty()) {
       throw new IllegalArgumentException("Client ID is empty");
     }
-    return new SettingsChange(target, mode, settings, clear, text, client, clearEntries);
+    return new SettingsChange(target, mode, settings, clear, rateText, client, clearEntries);
   }
 
   /** Returns what remains of the change if its queue exists. */
   public SettingsChange ifQueueExists() {
     return mode == Mode.ENSURE
-        ? new SettingsChange(target, mode, Settings.NONE, clear, text, clientId)
+        ? new SettingsChange(target, mode, Settings.NONE, clear, rateText, clientId)
         : this;
   }
 
@@ -101,7 +99,7 @@ public record SettingsChange(
 
   /** Whether the change applies to the overrides rather than the declaration. */
   public boolean isOverride() {
-    return mode == Mode.OVERRIDE || mode == Mode.SET_CONFIG;
+    return mode == Mode.OVERRIDE;
   }
 
   /** Whether it sets or removes the override of a setting. */
@@ -116,7 +114,7 @@ public record SettingsChange(
 
   /** Whether the change is rejected if the target's queue is missing. */
   public boolean requiresQueue() {
-    return !createsQueue() && mode != Mode.SET_CONFIG && target.kind() != Target.Kind.LIMIT;
+    return !createsQueue() && target.kind() != Target.Kind.LIMIT;
   }
 
   /** Whether it contains a script. */

@@ -2,32 +2,29 @@ package dev.vez.domain.record;
 
 import dev.vez.domain.config.RateLimit;
 import dev.vez.domain.config.Setting;
-import dev.vez.domain.config.SettingType;
 import dev.vez.domain.config.Settings;
 import dev.vez.domain.config.SettingsChange;
 import dev.vez.domain.config.Target;
 import dev.vez.domain.config.TextMap;
-import java.util.ArrayList;
-import java.util.Comparator;
+import dev.vez.domain.config.ThrottleKey;
 import java.util.List;
-import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Both layers of the settings of a queue, a tenant or a shared limit. Overrides may exist before
- * their queue is created and after it is deleted.
+ * Both layers of the settings of a queue, a tenant or a shared limit. Some overrides remain after
+ * their queue is deleted.
  *
  * @param declared what the application has declared
  * @param overridden what operators have overridden
- * @param texts the overrides that were made with {@code SetConfig}, as the caller wrote them
+ * @param rateText the overridden rate and burst of a shared limit as the caller wrote them, if they
+ *     were set with a {@link ThrottleKey}; otherwise empty
  * @param clientId the client against whose share of the runtime configuration the record counts;
  *     empty if only admins of all queues have changed it
  */
 public record SettingsRecord(
-    Target target, Layer declared, Layer overridden, List<ConfigRecord> texts, String clientId)
+    Target target, Layer declared, Layer overridden, String rateText, String clientId)
     implements StateRecord {
 
   /**
@@ -60,13 +57,9 @@ public record SettingsRecord(
     }
   }
 
-  public SettingsRecord {
-    texts = List.copyOf(texts);
-  }
-
   /** Returns the settings of a target for which nothing is set. */
   public static SettingsRecord empty(Target target) {
-    return new SettingsRecord(target, Layer.EMPTY, Layer.EMPTY, List.of(), "");
+    return new SettingsRecord(target, Layer.EMPTY, Layer.EMPTY, "", "");
   }
 
   /** Whether nothing is set. Such a record is not stored. */
@@ -78,11 +71,9 @@ public record SettingsRecord(
   public SettingsRecord with(SettingsChange change) {
     Layer nextDeclared = declared;
     Layer nextOverridden = overridden;
-    List<ConfigRecord> nextTexts = texts;
     if (change.isOverride()) {
       Settings kept = overridden.values.only(each -> !change.clear().contains(each));
       nextOverridden = overridden.with(kept.overriddenBy(change.settings()), change.isRestricted());
-      nextTexts = textsAfter(change);
     } else if (change.mode() == SettingsChange.Mode.MERGE) {
       nextDeclared = declared.with(withoutEmptyScripts(merged(change)), change.isRestricted());
     } else if (change.mode() != SettingsChange.Mode.ENSURE || !change.settings().isEmpty()) {
@@ -90,7 +81,9 @@ public record SettingsRecord(
     }
     boolean isChanged = !nextDeclared.equals(declared) || !nextOverridden.equals(overridden);
     String client = isChanged && clientId.isEmpty() ? change.clientId() : clientId;
-    return new SettingsRecord(target, nextDeclared, nextOverridden, nextTexts, client);
+    boolean isNewRate = change.overrides(Setting.RATE) || change.overrides(Setting.BURST);
+    return new SettingsRecord(
+        target, nextDeclared, nextOverridden, isNewRate ? change.rateText() : rateText, client);
   }
 
   /** A declaration replaces its layer, but keeps an omitted script and removes an empty one. */
@@ -115,36 +108,13 @@ public record SettingsRecord(
     return result;
   }
 
-  private List<ConfigRecord> textsAfter(SettingsChange change) {
-    List<String> keys =
-        keysOf(Stream.concat(change.settings().present().stream(), change.clear().stream()));
-    List<ConfigRecord> next = new ArrayList<>(texts);
-    next.removeIf(text -> keys.contains(text.name()));
-    if (!change.text().isEmpty()) {
-      keys.forEach(key -> next.add(new ConfigRecord(key, change.text())));
-    }
-    next.sort(Comparator.comparing(ConfigRecord::name));
-    return next;
-  }
-
   /**
-   * Returns what remains when its queue is deleted: the overrides that {@code SetConfig} can set,
-   * and those that the queue's admin must not undo.
-   *
-   * @param isOfClient whether the queue belonged to a client. Then the overrides that the client
-   *     can set are removed too, because the client could otherwise fill the configuration
+   * Returns what remains when its queue is deleted: the overrides that the queue's admin must not
+   * undo by creating the queue again.
    */
-  public SettingsRecord afterDeletion(boolean isOfClient) {
-    Settings kept =
-        overridden.values.only(
-            each -> each.requiresGlobalAdmin() || (each.configKey(target) != null && !isOfClient));
-    List<String> keys = keysOf(kept.present().stream());
-    return new SettingsRecord(
-        target,
-        Layer.EMPTY,
-        new Layer(kept, List.of()),
-        texts.stream().filter(text -> keys.contains(text.name())).toList(),
-        isOfClient ? "" : clientId);
+  public SettingsRecord afterDeletion() {
+    Settings kept = overridden.values.only(Setting::requiresGlobalAdmin);
+    return new SettingsRecord(target, Layer.EMPTY, new Layer(kept, List.of()), "", "");
   }
 
   /** Returns the values of both layers, without defaults and inherited values. Overrides win. */
@@ -195,45 +165,18 @@ public record SettingsRecord(
   }
 
   /**
-   * Returns its values as entries of the runtime configuration, for Fila's {@code GetConfig} and
-   * for scripts: the text that was set, or else the value.
+   * Returns the value of its {@link ThrottleKey}: the text that was set, or else the rate and the
+   * burst. Null unless this is a shared limit with its own rate.
    */
-  public List<ConfigRecord> configEntries() {
-    List<ConfigRecord> entries = new ArrayList<>(texts);
-    Settings own = own();
-    for (Setting setting : own.present()) {
-      String key = setting.configKey(target);
-      String value = key == null ? "" : configValue(own, setting);
-      if (key != null && !value.isEmpty() && text(key) == null) {
-        entries.add(new ConfigRecord(key, value));
-      }
+  public @Nullable String throttleValue() {
+    if (!rateText.isEmpty()) {
+      return rateText;
     }
-    return entries;
-  }
-
-  /** Returns the text that {@code SetConfig} has set for a key, or null. */
-  public @Nullable String text(String key) {
-    return texts.stream()
-        .filter(text -> text.name().equals(key))
-        .map(ConfigRecord::value)
-        .findFirst()
-        .orElse(null);
-  }
-
-  private static String configValue(Settings values, Setting setting) {
-    Setting burst = setting.burst();
-    if (burst != null) {
-      return Objects.requireNonNull(RateLimit.of(values, setting, burst)).text();
-    }
-    boolean isBurst = setting.type().kind() == SettingType.Kind.DECIMAL;
-    return isBurst || values.value(setting).equals(false) ? "" : values.value(setting).toString();
-  }
-
-  private List<String> keysOf(Stream<Setting> settings) {
-    return settings
-        .flatMap(setting -> Stream.ofNullable(setting.configKey(target)))
-        .distinct()
-        .toList();
+    RateLimit rate =
+        target.kind() == Target.Kind.LIMIT
+            ? RateLimit.of(own(), Setting.RATE, Setting.BURST)
+            : null;
+    return rate == null ? null : rate.text();
   }
 
   @Override

@@ -274,12 +274,14 @@ class CatalogueTest {
     create("orders");
     ConfigLimits oneEntry = new ConfigLimits(1, 1_000);
     Settings two =
-        Settings.of(Setting.MAX_ATTEMPTS, 5).with(Setting.MAX_PER_CONSUMER, 9).with(Setting.TTL, 1);
+        Settings.of(Setting.PER_TENANT_CONCURRENCY, 5)
+            .with(Setting.PER_TENANT_BACKLOG, 9)
+            .with(Setting.TTL, 1);
 
     assertThat(outcome(new ChangeSettings(SettingsChange.override(ORDERS, two), oneEntry)))
         .isEqualTo(new SetConfig.LimitReached(SetConfig.LimitReached.Limit.ENTRIES));
     assertThat(settings(ORDERS).own()).isEqualTo(CONFIG);
-    assertThat(queue(idOf("orders")).settings().has(Setting.MAX_ATTEMPTS)).isFalse();
+    assertThat(queue(idOf("orders")).settings().has(Setting.TTL)).isFalse();
 
     assertThat(outcome(new ChangeSettings(SettingsChange.declare(ORDERS, two), oneEntry)))
         .as("the declaration of a queue counts towards the memory for queues")
@@ -312,30 +314,30 @@ class CatalogueTest {
   }
 
   @Test
-  void shouldKeepOnlyOverridesWithAConfigurationKeyForTheNextQueue() {
+  void shouldKeepOnlyOverridesOfGlobalAdminsForTheNextQueue() {
     create("orders");
-    override(ORDERS, Settings.of(Setting.MAX_ATTEMPTS, 5).with(Setting.TTL, 1));
+    override(ORDERS, Settings.of(Setting.PAUSED, true).with(Setting.MAX_ATTEMPTS, 5));
     declare(ACME, Settings.of(Setting.WEIGHT, 2));
     override(ACME, Settings.of(Setting.CONCURRENCY, 3));
 
     outcome(new DeleteQueue("orders"));
     change(SettingsChange.of(ORDERS, SettingsChange.Mode.ENSURE, Settings.NONE));
 
-    assertThat(queue(idOf("orders")).settings()).isEqualTo(Settings.of(Setting.MAX_ATTEMPTS, 5));
-    assertThat(settings(ORDERS).own()).isEqualTo(Settings.of(Setting.MAX_ATTEMPTS, 5));
+    assertThat(queue(idOf("orders")).settings()).isEqualTo(Settings.of(Setting.PAUSED, true));
+    assertThat(settings(ORDERS).own()).isEqualTo(Settings.of(Setting.PAUSED, true));
     assertThat(enforced("acme")).isEqualTo(TenantSettings.NONE.with(Setting.CONCURRENCY, 3));
   }
 
   @Test
   void shouldRemoveWhatAClientCanOverrideWhenItsQueueIsDeleted() {
     change(SettingsChange.declare(ORDERS, CONFIG).restrictedTo("client"));
-    setConfig(ORDERS, Settings.of(Setting.MAX_ATTEMPTS, 5), "5");
-    setConfig(ORDERS, Settings.of(Setting.PAUSED, true), "true");
+    override(ORDERS, Settings.of(Setting.MAX_ATTEMPTS, 5));
+    override(ORDERS, Settings.of(Setting.PAUSED, true));
 
     outcome(new DeleteQueue("orders"));
 
-    assertThat(settings(ORDERS).configEntries())
-        .containsExactly(new ConfigRecord("paused.orders", "true"));
+    assertThat(settings(ORDERS).own()).isEqualTo(Settings.of(Setting.PAUSED, true));
+    assertThat(settings(ORDERS).clientId()).isEmpty();
   }
 
   @Test
@@ -395,13 +397,15 @@ class CatalogueTest {
   }
 
   @Test
-  void shouldAlsoLimitASharedLimitWithASlashAsFilaDoes() {
-    setConfig(ACME, Settings.of(Setting.RATE, TOKEN).with(Setting.BURST, TOKEN), "1,1");
-    assertThat(limit("orders/acme").rateMicros()).isEqualTo(TOKEN);
-
+  void shouldKeepASharedLimitWithASlashApartFromATenant() {
     create("orders");
+    override(Target.ofLimit("orders/acme"), Settings.of(Setting.RATE, TOKEN));
+    assertThat(enforced("acme")).isEqualTo(TenantSettings.NONE);
+
     override(ACME, Settings.of(Setting.RATE, 2 * TOKEN));
-    assertThat(store.all(SharedLimitRecord.class)).isEmpty();
+    assertThat(enforced("acme").rate()).isEqualTo(new RateLimit(2 * TOKEN, 2 * TOKEN));
+    outcome(new DeleteQueue("orders"));
+    assertThat(limit("orders/acme").rateMicros()).isEqualTo(TOKEN);
   }
 
   @Test
@@ -414,17 +418,19 @@ class CatalogueTest {
   }
 
   @Test
-  void shouldGiveNewQueuesTheOverridesThatWereSetBefore() {
+  void shouldGiveNewQueuesTheOverridesThatOutlastedTheirPredecessors() {
     Settings limit = Settings.of(Setting.CONCURRENCY, 8);
-    setConfig(ORDERS, Settings.of(Setting.MAX_ATTEMPTS, 5), " 5 ");
-    setConfig(ORDERS, Settings.of(Setting.PER_TENANT_CONCURRENCY, 2), "2");
-    setConfig(ACME, limit, "8");
-    setConfig(Target.ofTenant("orders2", "a"), limit, "8");
-    setConfig(Target.ofTenant("orders.dlq", "b"), limit, "8");
+    create("orders");
+    create("orders2");
+    override(ORDERS, Settings.of(Setting.PER_TENANT_CONCURRENCY, 2));
+    override(ACME, limit);
+    override(Target.ofTenant("orders2", "a"), limit);
+    override(Target.ofTenant("orders.dlq", "b"), limit);
+    apply(new DeleteQueue("orders"), new DeleteQueue("orders2"));
 
     QueueId orders = create("orders");
 
-    assertThat(queue(orders).settings().get(Setting.MAX_ATTEMPTS)).isEqualTo(5L);
+    assertThat(queue(orders).settings().get(Setting.PER_TENANT_CONCURRENCY)).isEqualTo(2L);
     assertThat(queue(idOf("orders.dlq")).settings()).isEqualTo(Settings.NONE);
     assertThat(store.all(TenantSettingsRecord.class))
         .extracting(record -> record.queue() + " " + record.tenant())
@@ -433,7 +439,9 @@ class CatalogueTest {
 
   @Test
   void shouldNeverDeliverFromAQueueThatIsPausedWhenItIsCreated() {
-    setConfig(ORDERS, Settings.of(Setting.PAUSED, true), "true");
+    create("orders");
+    override(ORDERS, Settings.of(Setting.PAUSED, true));
+    outcome(new DeleteQueue("orders"));
     QueueId orders = new QueueId(index + 1, 0);
     ApplyResult applied =
         apply(
@@ -467,11 +475,6 @@ class CatalogueTest {
 
   private ApplyResult override(Target target, Settings settings, Setting... clear) {
     return change(SettingsChange.override(target, settings, clear));
-  }
-
-  private void setConfig(Target target, Settings settings, String text) {
-    change(
-        new SettingsChange(target, SettingsChange.Mode.SET_CONFIG, settings, List.of(), text, ""));
   }
 
   private static List<Deliver> delivered(ApplyResult applied) {

@@ -3,12 +3,13 @@ package dev.vez.engine.admin;
 import dev.vez.domain.config.DynamicGroupSetting;
 import dev.vez.domain.config.RateLimit;
 import dev.vez.domain.config.Setting;
+import dev.vez.domain.config.SettingType;
 import dev.vez.domain.config.Settings;
 import dev.vez.domain.config.SettingsChange;
 import dev.vez.domain.config.Suggestions;
 import dev.vez.domain.config.Target;
+import dev.vez.domain.config.ThrottleKey;
 import dev.vez.domain.record.DirectoryRecord;
-import dev.vez.engine.admission.RequestValidator;
 import dev.vez.engine.catalogue.ConfigView;
 import dev.vez.ports.result.Rejection.InvalidArgument;
 import java.util.List;
@@ -17,7 +18,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Parses entries of the runtime configuration, some of which are Fila's names for settings. */
+/** Parses entries of the runtime configuration. */
 final class ConfigParser {
 
   /** What an entry means. */
@@ -26,13 +27,12 @@ final class ConfigParser {
   /** A valid entry that is stored as it is. */
   record Text() implements Entry {}
 
-  /** A valid entry that sets or removes an override. */
-  record OfSetting(SettingsChange change) implements Entry {}
+  /** A valid entry that sets or removes the override of a shared limit's rate and burst. */
+  record Throttle(SettingsChange change) implements Entry {}
 
   /** An invalid entry. */
   record Invalid(InvalidArgument problem) implements Entry {}
 
-  private static final String QUEUE_PREFIX = "queue.";
   private static final String IDEMPOTENCY_PREFIX = "idempotency.";
   private static final String OR_EMPTY = ", or empty to remove the entry";
 
@@ -41,18 +41,7 @@ final class ConfigParser {
       List.of(DirectoryRecord.PER_QUEUE_KEY, ConfigView.UPGRADE_HOLD);
 
   /** First words of the keys that the broker uses. */
-  private static final List<String> FIRST_WORDS =
-      Stream.concat(patterns(), Stream.of(IDEMPOTENCY_PREFIX))
-          .map(pattern -> pattern.substring(0, pattern.indexOf('.')))
-          .distinct()
-          .toList();
-
-  /** Last words of the keys that start with {@link #QUEUE_PREFIX}. */
-  private static final List<String> LAST_WORDS =
-      patterns()
-          .filter(pattern -> pattern.startsWith(QUEUE_PREFIX))
-          .map(pattern -> pattern.substring(pattern.lastIndexOf('.') + 1))
-          .toList();
+  private static final List<String> FIRST_WORDS = List.of("throttle", "idempotency");
 
   private static final Pattern WHOLE_NUMBER = Pattern.compile("[0-9]{1,18}");
   private static final Pattern BOOLEAN = Pattern.compile("true|false");
@@ -60,33 +49,27 @@ final class ConfigParser {
 
   private ConfigParser() {}
 
-  private static Stream<String> patterns() {
-    return Setting.all().stream().flatMap(setting -> Stream.ofNullable(setting.configKeyPattern()));
-  }
-
   /**
    * Parses an entry whose sizes have been checked. Keys that the broker does not use are for
    * scripts. But a key that is probably a misspelt setting is invalid.
    */
   static Entry parse(String key, String value) {
+    String command = RemovedConfigKeys.replacement(key, value);
+    if (command != null) {
+      return invalid("key", "this setting is not a configuration key; use: " + command);
+    }
     Entry known = known(key, value);
     if (known != null) {
       return known;
     }
     String meant = value.isEmpty() ? key : corrected(key);
     Entry ofMeant = meant.equals(key) ? null : known(meant, value);
-    boolean isMistake =
-        ofMeant != null
-            && (!(ofMeant instanceof Invalid)
-                // No script entry would have such a name, whatever the value.
-                || (meant.startsWith(QUEUE_PREFIX)
-                    && key.chars().filter(each -> each == '.').count() > 1));
-    return isMistake
+    return ofMeant != null && !(ofMeant instanceof Invalid)
         ? invalid("key", "unknown setting; did you mean \"" + meant + "\"?")
         : new Text();
   }
 
-  /** Corrects the spelling of a key's first word, and of the last word of a queue setting. */
+  /** Corrects the spelling of a flag, or of a key's first word. */
   private static String corrected(String key) {
     Optional<String> flag = Suggestions.nearest(key, FLAGS);
     if (flag.isPresent()) {
@@ -96,18 +79,8 @@ final class ConfigParser {
     if (dot < 0) {
       return key;
     }
-    String first = nearest(key.substring(0, dot), FIRST_WORDS);
-    String rest = key.substring(dot + 1);
-    if (!QUEUE_PREFIX.equals(first + ".")) {
-      return first + "." + rest;
-    }
-    int lastDot = rest.lastIndexOf('.');
-    String queue = lastDot < 0 ? "NAME" : rest.substring(0, lastDot);
-    return first + "." + queue + "." + nearest(rest.substring(lastDot + 1), LAST_WORDS);
-  }
-
-  private static String nearest(String word, List<String> words) {
-    return Suggestions.nearest(word, words).orElse(word);
+    String first = key.substring(0, dot);
+    return Suggestions.nearest(first, FIRST_WORDS).orElse(first) + key.substring(dot);
   }
 
   /** Parses an entry that the broker uses. Returns null for other keys. */
@@ -132,97 +105,31 @@ final class ConfigParser {
           ConfigView.BROKER_NAME,
           "must be up to 64 letters, digits, dots, hyphens and underscores");
     }
-    // The table has "concurrency.%s/*" before "concurrency.%s", and each rate before its burst.
-    for (Setting setting : Setting.all()) {
-      String name = nameIn(key, setting.configKeyPattern());
-      if (name != null) {
-        return override(setting, name, value);
-      }
-    }
-    return null;
+    Target limit = ThrottleKey.limitOf(key);
+    return limit == null ? null : throttle(limit, value);
   }
 
-  /** Returns the part of a key that stands for {@code %s}, or null if the key has another form. */
-  private static @Nullable String nameIn(String key, @Nullable String pattern) {
-    if (pattern == null) {
-      return null;
-    }
-    String[] parts = pattern.split("%s", -1);
-    int end = key.length() - parts[1].length();
-    return key.startsWith(parts[0]) && key.endsWith(parts[1]) && end >= parts[0].length()
-        ? key.substring(parts[0].length(), end)
-        : null;
-  }
-
-  private static @Nullable Entry override(Setting setting, String name, String value) {
-    boolean hasSlash = name.contains("/");
-    if (setting == Setting.WEIGHT && !hasSlash) {
-      return null; // Scripts may use weight.NAME.
-    }
-    boolean isOfQueue =
-        setting.appliesTo(Target.Kind.QUEUE)
-            && !(hasSlash && setting.appliesTo(Target.Kind.TENANT));
-    Target target = isOfQueue ? Target.ofQueue(name) : SettingsValidator.ofName(name);
-    InvalidArgument problem =
-        isOfQueue ? RequestValidator.queueName("key", name) : SettingsValidator.key("key", target);
+  private static Entry throttle(Target limit, String value) {
+    InvalidArgument problem = SettingsValidator.key("key", limit);
     if (problem != null) {
       return new Invalid(problem);
     }
-    if (target.kind() == Target.Kind.TENANT && target.key().contains("*")) {
+    if (value.isEmpty()) {
+      return new Throttle(
+          SettingsChange.override(limit, Settings.NONE, Setting.RATE, Setting.BURST));
+    }
+    RateLimit rate = RateLimit.parse(value);
+    if (rate == null) {
+      SettingType type = Setting.RATE.type();
       return invalid(
-          "key", "the tenant must not contain \"*\"; use vez tenant set for such a tenant");
+          "value",
+          "must be <rate>,<burst>: two decimal numbers from 0 to %s (tokens per second, and tokens)%s"
+              .formatted(type.format(type.max()), OR_EMPTY));
     }
-    // Only Fila's shared limits may contain a slash.
-    if (target.kind() == Target.Kind.LIMIT
-        && setting != Setting.RATE
-        && (hasSlash || setting.configKey(target) == null)) {
-      return invalid("key", "must have QUEUE/TENANT after \"" + setting.path() + ".\"");
-    }
-    Setting burst = setting.burst();
-    Settings values = value.isEmpty() ? Settings.NONE : values(setting, value.strip());
-    if (values == null) {
-      return invalid("value", "must be " + expected(setting) + OR_EMPTY);
-    }
-    List<Setting> named = burst == null ? List.of(setting) : List.of(setting, burst);
-    return new OfSetting(
-        new SettingsChange(
-            target,
-            SettingsChange.Mode.SET_CONFIG,
-            values,
-            value.isEmpty() ? named : List.of(),
-            value,
-            ""));
-  }
-
-  /** Parses the value of a setting, or a rate with its burst. Returns null if it is invalid. */
-  private static @Nullable Settings values(Setting setting, String text) {
-    Setting burst = setting.burst();
-    if (burst != null) {
-      RateLimit limit = RateLimit.parse(text);
-      return limit == null
-          ? null
-          : Settings.of(setting, limit.rateMicros()).with(burst, limit.burstMicros());
-    }
-    Object value =
-        switch (setting.type().kind()) {
-          case BOOLEAN -> text.equals("true") ? Boolean.TRUE : null;
-          case CHOICE -> text;
-          default -> WHOLE_NUMBER.matcher(text).matches() ? Long.valueOf(text) : null;
-        };
-    return value == null || setting.type().problem(value) != null
-        ? null
-        : Settings.of(setting, value);
-  }
-
-  private static String expected(Setting setting) {
-    return switch (setting.type().kind()) {
-      case BOOLEAN -> "\"true\"";
-      case DECIMAL ->
-          "<rate>,<burst>: two decimal numbers from 0 to "
-              + setting.type().format(setting.type().max())
-              + " (tokens per second, and tokens)";
-      default -> setting.type().expected();
-    };
+    Settings values =
+        Settings.of(Setting.RATE, rate.rateMicros()).with(Setting.BURST, rate.burstMicros());
+    return new Throttle(
+        new SettingsChange(limit, SettingsChange.Mode.OVERRIDE, values, List.of(), value, ""));
   }
 
   private static Entry ofGroup(String key, String value) {

@@ -2,7 +2,6 @@ package dev.vez.engine.admin;
 
 import dev.vez.domain.command.SetConfig;
 import dev.vez.domain.config.ConfigLimits;
-import dev.vez.domain.config.Target;
 import dev.vez.domain.record.DirectoryRecord;
 import dev.vez.engine.admission.AdminCalls;
 import dev.vez.engine.admission.RequestValidator;
@@ -35,7 +34,7 @@ public final class ConfigService implements ConfigAdmin {
   private final ConfigLimits limits;
 
   /**
-   * @param settings commits the entries that are settings
+   * @param settings commits the rates of shared limits
    * @param limits limits of the runtime configuration
    */
   public ConfigService(
@@ -58,7 +57,7 @@ public final class ConfigService implements ConfigAdmin {
           key.equals(DirectoryRecord.PER_QUEUE_KEY) && value.equals("true")
               ? Result.then(coordinator.get().requireEnabled(), _ -> setEverywhere(key, value))
               : setEverywhere(key, value);
-      case ConfigParser.OfSetting(var change) ->
+      case ConfigParser.Throttle(var change) ->
           calls.admit(
               null,
               answer ->
@@ -72,11 +71,6 @@ public final class ConfigService implements ConfigAdmin {
     return Result.then(
         calls.<Done>admit(null, answer -> set(key, value, answer)),
         _ -> coordinator.get().awaitFences());
-  }
-
-  /** Returns the owner of the setting that a key stands for; null if the key is not a setting. */
-  public static @Nullable Target targetOf(String key) {
-    return parse(key, "") instanceof ConfigParser.OfSetting(var change) ? change.target() : null;
   }
 
   /** Returns why {@link #setConfig} would reject an entry regardless of state, or null. */

@@ -190,7 +190,7 @@ public final class SettingsService implements SettingsAdmin {
         new PendingCatalogueCommand<>(
             new ChangeSettings(change, configLimits),
             change.target().name().length()
-                + change.text().length()
+                + change.rateText().length()
                 + String.join("", change.clearEntries()).length()
                 + length(change.settings()),
             (answered, outcome) -> {

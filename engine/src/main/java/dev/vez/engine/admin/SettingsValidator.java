@@ -126,9 +126,7 @@ final class SettingsValidator {
             "target.limit",
             "must not contain {tenant}; use a prefix such as customer:* to cover all tenants");
       }
-      return ofName(target.key()).equals(target)
-          ? key("target.limit", target)
-          : new InvalidArgument("target.limit", "must not contain a slash");
+      return key("target.limit", target);
     }
     // A dead-letter queue's name may exceed the length limit for new queues.
     Rejection problem =
@@ -150,18 +148,9 @@ final class SettingsValidator {
       return new InvalidArgument(
           field, "must be one tenant, not \"*\"; use per_tenant to limit every tenant");
     }
-    return target.kind() == Target.Kind.TENANT || LimitName.parse(key).isValid()
+    return target.kind() == Target.Kind.TENANT || LimitName.isValid(key)
         ? RequestValidator.size(field, key, EnqueueHookOutput.NAME_BYTES_MAX)
         : new InvalidArgument(
             field, "\"*\" must stand alone after the first \":\", as in customer:*");
-  }
-
-  /** Returns the tenant if a name has the form QUEUE/TENANT, and otherwise the shared limit. */
-  static Target ofName(String text) {
-    LimitName name = LimitName.parse(text);
-    String queue = name.queue();
-    return queue == null || name.key().isEmpty() || RequestValidator.queueName("", queue) != null
-        ? Target.ofLimit(text)
-        : Target.ofTenant(queue, name.key());
   }
 }

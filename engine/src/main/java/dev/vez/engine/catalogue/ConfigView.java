@@ -2,6 +2,7 @@ package dev.vez.engine.catalogue;
 
 import dev.vez.domain.config.Setting;
 import dev.vez.domain.config.Target;
+import dev.vez.domain.config.ThrottleKey;
 import dev.vez.domain.record.ConfigRecord;
 import dev.vez.domain.record.Mutation;
 import dev.vez.domain.record.RecordKey;
@@ -14,12 +15,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentNavigableMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 
 /**
  * The settings and the runtime configuration, readable by any thread. It contains only durable
@@ -50,15 +48,7 @@ public final class ConfigView implements ScriptConfig {
   private final ConcurrentNavigableMap<Target, SettingsRecord> settings =
       new ConcurrentSkipListMap<>();
 
-  /** The keys of the entries that are not settings. Only {@code default} has such entries. */
-  private final Set<String> textKeys = ConcurrentHashMap.newKeySet();
-
   ConfigView() {}
-
-  /** Returns an entry that belongs to the whole cluster, unlike settings. */
-  Optional<String> text(String key) {
-    return textKeys.contains(key) ? get(key) : Optional.empty();
-  }
 
   /** Whether any target has settings. */
   public boolean hasSettings() {
@@ -101,14 +91,8 @@ public final class ConfigView implements ScriptConfig {
   void publish(List<Mutation> mutations) {
     for (Mutation mutation : mutations) {
       switch (mutation) {
-        case Mutation.Put(ConfigRecord(var name, var value), _) -> {
-          textKeys.add(name);
-          entries.put(name, value);
-        }
-        case Mutation.Remove(RecordKey.OfConfig(var name)) -> {
-          entries.remove(name);
-          textKeys.remove(name);
-        }
+        case Mutation.Put(ConfigRecord(var name, var value), _) -> entries.put(name, value);
+        case Mutation.Remove(RecordKey.OfConfig(var name)) -> entries.remove(name);
         case Mutation.Put(SettingsRecord record, _) -> publish(record);
         case Mutation.Remove(RecordKey.OfSettings(var target)) ->
             publish(SettingsRecord.empty(target));
@@ -117,13 +101,8 @@ public final class ConfigView implements ScriptConfig {
     }
   }
 
-  /** Scripts never miss a key that exists both before and after a change. */
   private void publish(SettingsRecord record) {
-    Map<String, String> next = entriesOf(record);
-    entries.putAll(next);
-    entriesOf(settings(record.target())).keySet().stream()
-        .filter(key -> !next.containsKey(key))
-        .forEach(entries::remove);
+    throttleKeyOf(record).ifPresent(key -> entries.compute(key, (_, _) -> record.throttleValue()));
     if (record.isEmpty()) {
       settings.remove(record.target());
     } else {
@@ -131,11 +110,12 @@ public final class ConfigView implements ScriptConfig {
     }
   }
 
-  /** Settings of targets with very long names have no key. */
-  private static Map<String, String> entriesOf(SettingsRecord record) {
-    return record.configEntries().stream()
-        .filter(entry -> entry.name().getBytes(StandardCharsets.UTF_8).length <= KEY_BYTES_MAX)
-        .collect(Collectors.toMap(ConfigRecord::name, ConfigRecord::value));
+  /** Only shared limits have a key, unless their name is very long. */
+  private static Optional<String> throttleKeyOf(SettingsRecord record) {
+    return Optional.of(record.target())
+        .filter(target -> target.kind() == Target.Kind.LIMIT)
+        .map(ThrottleKey::of)
+        .filter(key -> key.getBytes(StandardCharsets.UTF_8).length <= KEY_BYTES_MAX);
   }
 
   /** Replaces all configuration entries and settings with the recovered records. */
@@ -143,10 +123,9 @@ public final class ConfigView implements ScriptConfig {
     Map<String, String> nextEntries = new HashMap<>();
     Map<Target, SettingsRecord> nextSettings = new HashMap<>();
     texts.forEach(text -> nextEntries.put(text.name(), text.value()));
-    textKeys.addAll(nextEntries.keySet());
-    textKeys.retainAll(nextEntries.keySet());
     for (SettingsRecord record : records) {
-      nextEntries.putAll(entriesOf(record));
+      throttleKeyOf(record)
+          .ifPresent(key -> nextEntries.compute(key, (_, _) -> record.throttleValue()));
       nextSettings.put(record.target(), record);
     }
     entries.keySet().retainAll(nextEntries.keySet());

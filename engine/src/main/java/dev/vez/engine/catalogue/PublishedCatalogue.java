@@ -3,6 +3,7 @@ package dev.vez.engine.catalogue;
 import dev.vez.domain.catalogue.NameOwners;
 import dev.vez.domain.config.GroupSettings;
 import dev.vez.domain.config.Target;
+import dev.vez.domain.config.ThrottleKey;
 import dev.vez.domain.id.GroupId;
 import dev.vez.domain.queue.QueueStateMachine;
 import dev.vez.domain.record.DirectoryRecord;
@@ -55,9 +56,7 @@ public final class PublishedCatalogue {
     this.onGroupsChanged = onGroupsChanged;
     this.compiler =
         compilers.apply(
-            ofDefault == null
-                ? config
-                : key -> config.get(key).or(() -> ofDefault.config.text(key)));
+            key -> (ThrottleKey.limitOf(key) == null ? this.ofDefault.config : config).get(key));
     this.queues = new CatalogueView(group.number(), compiler, config);
   }
 
@@ -66,7 +65,9 @@ public final class PublishedCatalogue {
     return group;
   }
 
-  /** Compiles scripts that see this group's settings, and the cluster's other configuration. */
+  /**
+   * Compiles scripts that see this group's throttle keys, and the cluster's other configuration.
+   */
   public HookCompiler compiler() {
     return compiler;
   }

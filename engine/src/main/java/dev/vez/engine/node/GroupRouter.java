@@ -1,11 +1,9 @@
 package dev.vez.engine.node;
 
-import dev.vez.domain.config.Target;
 import dev.vez.domain.id.GroupId;
 import dev.vez.domain.record.NamedGroup;
 import dev.vez.engine.Engine;
 import dev.vez.engine.NodeResources;
-import dev.vez.engine.admin.ConfigService;
 import dev.vez.engine.admission.Admission;
 import dev.vez.engine.catalogue.PublishedCatalogue;
 import dev.vez.engine.cluster.leadership.LeaderDirectory;
@@ -110,10 +108,6 @@ final class GroupRouter implements CallRouter {
   public @Nullable GroupId groupOf(Route route) {
     return switch (route) {
       case Route.ToOwner(var target) -> catalogue.owners().of(target);
-      case Route.ToConfigKey(var key) -> {
-        Target target = ConfigService.targetOf(key);
-        yield target == null ? GroupId.DEFAULT : catalogue.owners().of(target);
-      }
       case Route.ToGroup(var name) ->
           groups().stream().filter(each -> each.name().equals(name)).findAny().orElse(null);
     };

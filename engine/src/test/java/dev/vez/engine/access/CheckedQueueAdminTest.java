@@ -240,12 +240,7 @@ class CheckedQueueAdminTest {
     node.accepted(clients.useCases().queues(root).createQueue(orders()));
     node.createQueue("invoices");
     Map<String, String> settings =
-        Map.of(
-            "concurrency.orders/a", "1",
-            "paused.orders", "true",
-            "queue.orders.fair_by", "time",
-            "queue.orders.token", "confidential",
-            "throttle.llm", "1,1");
+        Map.of("queue.orders.token", "confidential", "throttle.llm", "1,1");
     settings.forEach(
         (key, value) -> node.accepted(clients.useCases().config(root).setConfig(key, value)));
 
@@ -260,10 +255,9 @@ class CheckedQueueAdminTest {
     assertThat(node.accepted(clients.useCases().config(root).listConfig("")))
         .extracting(ConfigEntry::key)
         .containsExactlyInAnyOrderElementsOf(settings.keySet());
-    assertThat(node.accepted(clients.useCases().config(viewer).listConfig("")))
+    assertThat(node.rejected(clients.useCases().config(viewer).listConfig("")))
         .as("the value of queue.orders.token is for scripts, and may be secret")
-        .extracting(ConfigEntry::key)
-        .containsExactly("concurrency.orders/a", "paused.orders", "queue.orders.fair_by");
+        .isInstanceOf(Rejection.PermissionDenied.class);
     assertThat(node.rejected(clients.useCases().queues(viewer).explainLongestWaits("invoices")))
         .isInstanceOfSatisfying(
             Rejection.PermissionDenied.class,

@@ -16,11 +16,7 @@ class ConfigParserTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"llm", "llm:tokens", "tenant:*"})
-  void shouldReadTheLimitsOfSharedLimits(String sharedLimit) {
-    assertThat(ConfigParser.parse("concurrency." + sharedLimit, " 20 "))
-        .isEqualTo(set(Target.ofLimit(sharedLimit), " 20 ", Settings.of(Setting.CONCURRENCY, 20)));
-    assertThat(ConfigParser.parse("concurrency." + sharedLimit, ""))
-        .isEqualTo(clear(Target.ofLimit(sharedLimit), Setting.CONCURRENCY));
+  void shouldReadTheRatesOfSharedLimits(String sharedLimit) {
     assertThat(ConfigParser.parse("throttle." + sharedLimit, "8,20"))
         .isEqualTo(set(Target.ofLimit(sharedLimit), "8,20", rate(8_000_000, 20_000_000)));
   }
@@ -95,36 +91,10 @@ class ConfigParserTest {
             ConfigParser.Invalid.class, it -> assertThat(it.problem().field()).isEqualTo("key"));
   }
 
-  @ParameterizedTest
-  @CsvSource({
-    "queue.orders.max_attempts, orders",
-    "queue.a.max_attempts.max_attempts, a.max_attempts"
-  })
-  void shouldReadTheLimitOnAttemptsOfAQueue(String key, String queue) {
-    assertThat(ConfigParser.parse(key, " 5 "))
-        .isEqualTo(set(Target.ofQueue(queue), " 5 ", Settings.of(Setting.MAX_ATTEMPTS, 5)));
-    assertThat(ConfigParser.parse(key, "0"))
-        .isEqualTo(set(Target.ofQueue(queue), "0", Settings.of(Setting.MAX_ATTEMPTS, 0)));
-    assertThat(ConfigParser.parse(key, ""))
-        .isEqualTo(clear(Target.ofQueue(queue), Setting.MAX_ATTEMPTS));
-  }
-
-  @ParameterizedTest
-  @ValueSource(strings = {"-1", "1.5", "many", "1000000", " ", "\u0661"})
-  void shouldExpectAWholeNumberOfAttempts(String value) {
-    assertThat(ConfigParser.parse("queue.orders.max_attempts", value))
-        .isInstanceOfSatisfying(
-            ConfigParser.Invalid.class,
-            it -> {
-              assertThat(it.problem().field()).isEqualTo("value");
-              assertThat(it.problem().problem()).startsWith("must be a whole number from 0");
-            });
-  }
-
   /** Fila's shared limits may contain anything. */
   @ParameterizedTest
-  @ValueSource(strings = {"a b/c", "a/", "/a"})
-  void shouldAcceptSharedLimitsWithASlashThatNameNoTenant(String name) {
+  @ValueSource(strings = {"jobs/acme", "a b/c", "a/", "/a"})
+  void shouldAcceptSharedLimitsWithASlash(String name) {
     assertThat(ConfigParser.parse("throttle." + name, "1,2"))
         .isEqualTo(set(Target.ofLimit(name), "1,2", rate(1_000_000, 2_000_000)));
   }
@@ -150,26 +120,17 @@ class ConfigParserTest {
   @ParameterizedTest
   @ValueSource(
       strings = {
-        "queue..max_attempts",
-        "queue.a b.max_attempts",
-        "queue..max_per_consumer",
-        "queue.a b.max_per_consumer"
-      })
-  void shouldExpectTheNameOfAQueueBetweenPrefixAndSuffix(String key) {
-    assertThat(ConfigParser.parse(key, "5"))
-        .isInstanceOfSatisfying(
-            ConfigParser.Invalid.class, it -> assertThat(it.problem().field()).isEqualTo("key"));
-  }
-
-  @ParameterizedTest
-  @ValueSource(
-      strings = {
         "queue.max_attempts",
         "queue.a.other",
         "throttle",
         "Throttle.a",
         "a.throttle.b",
-        "anything"
+        "anything",
+        "weight.acme",
+        "backlog.size",
+        "concurrency.a b/c",
+        "paused.a b",
+        "queue.a b.max_attempts"
       })
   void shouldLeaveOtherKeysToScripts(String key) {
     assertThat(ConfigParser.parse(key, "x,y")).isEqualTo(new ConfigParser.Text());
@@ -203,89 +164,48 @@ class ConfigParserTest {
   }
 
   @ParameterizedTest
-  @CsvSource({
-    "concurrency.jobs/acme, 20, jobs, acme, concurrency=20",
-    "concurrency.jobs/*, 0, jobs, '', per_tenant.concurrency=0",
-    "concurrency.jobs/a/b:c, ' 1000000 ', jobs, a/b:c, concurrency=1000000",
-    "concurrency.jobs.dlq/a, '', jobs.dlq, a, ''",
-    "backlog.jobs/*, 1000000000000, jobs, '', per_tenant.backlog=1000000000000",
-    "weight.jobs/acme, 2147483647, jobs, acme, weight=2147483647",
-    "throttle.jobs/*, '1,2', jobs, '', 'per_tenant.rate=1000000, per_tenant.burst=2000000'",
-    "throttle.jobs/acme, '1,2', jobs, acme, 'rate=1000000, burst=2000000'",
-    "paused.jobs, true, jobs, '', paused=true",
-    "paused.jobs/acme, true, jobs, acme, paused=true",
-    "paused.jobs, '', jobs, '', ''",
-    "queue.jobs.fair_by, ' messages ', jobs, '', fair_by=messages",
-    "queue.jobs.max_per_consumer, ' 999999 ', jobs, '', max_per_consumer=999999",
-    "queue.jobs.max_retry_delay_ms, 0, jobs, '', max_retry_delay_ms=0",
-    "queue.a.b.fair_by, time, a.b, '', fair_by=time"
-  })
-  void shouldReadTheSettingsOfQueuesAndTenants(
-      String key, String value, String queue, String tenant, String settings) {
-    SettingsChange change = ((ConfigParser.OfSetting) ConfigParser.parse(key, value)).change();
-
-    assertThat(change.target()).isEqualTo(new Target(queue, tenant));
-    assertThat(change.settings()).hasToString("[" + settings + "]");
-    assertThat(change.clear()).hasSize(value.isEmpty() ? 1 : 0);
+  @ValueSource(strings = {"*", "tenant*", "tenant:a*", "a:b:*", "jobs/*/a", "a b/*"})
+  void shouldExpectAnAsteriskOnlyAfterAPrefix(String name) {
+    assertThat(ConfigParser.parse("throttle." + name, "1,1"))
+        .isInstanceOfSatisfying(
+            ConfigParser.Invalid.class,
+            it -> assertThat(it.problem().problem()).startsWith("\"*\" must stand alone"));
   }
 
   @ParameterizedTest
   @CsvSource(
       delimiter = '|',
-      value = {
-        "concurrency.jobs/a | -1 | value | must be a whole number from 0 to 1000000,",
-        "concurrency.jobs/a | 1000001 | value | or empty to remove the entry",
-        "concurrency.jobs/a | 1.5 | value | whole number",
-        "concurrency.jobs/a | 99999999999999999999 | value | whole number",
-        "concurrency.jobs/a | \u0661 | value | whole number",
-        "concurrency.jobs/a | ' ' | value | whole number",
-        "backlog.jobs/* | 1000000000001 | value | from 0 to 1000000000000",
-        "weight.jobs/a | 0 | value | from 1 to 2147483647",
-        "paused.jobs | yes | value | must be \"true\"",
-        "paused.jobs/a | 1 | value | must be \"true\"",
-        "concurrency.llm | many | value | must be a whole number from 0 to 1000000,",
-        "concurrency. | 20 | key | the shared limit name is empty",
-        "concurrency.jobs/ | 20 | key | must have QUEUE/TENANT",
-        "concurrency./a | 20 | key | must have QUEUE/TENANT",
-        "concurrency.a b/a | 20 | key | must have QUEUE/TENANT",
-        "concurrency.jobs/acme* | 20 | key | the tenant must not contain",
-        "concurrency.tenant:a* | 20 | key | \"*\" must stand alone",
-        "concurrency.* | 20 | key | \"*\" must stand alone",
-        "concurrency.a:b:* | 20 | key | \"*\" must stand alone",
-        "throttle.tenant* | 1,1 | key | \"*\" must stand alone",
-        "throttle.jobs/*/a | 1,1 | key | the tenant must not contain",
-        "backlog.jobs | 20 | key | must have QUEUE/TENANT",
-        "weight.jobs/* | 20 | key | must be one tenant",
-        "paused.jobs/* | true | key | must be one tenant",
-        "queue.jobs.fair_by | seconds | value | must be \"messages\" or \"time\"",
-        "queue.jobs.fair_by | TIME | value | or empty to remove the entry",
-        "queue.jobs.fair_by | ' ' | value | must be \"messages\"",
-        "queue..fair_by | time | key | name",
-      })
-  void shouldExplainInvalidTenantSettings(String key, String value, String field, String expected) {
+      quoteCharacter = '"',
+      textBlock =
+          """
+          queue.a.b.max_attempts | " 3 " | queue set a.b --max-attempts 3
+          queue.jobs.max_attempts | "" | queue reset jobs --max-attempts
+          queue.jobs.max_retry_delay_ms | 500 | queue set jobs --max-retry-delay 500ms
+          paused.jobs | true | queue pause jobs
+          paused.jobs | "" | queue resume jobs
+          paused.jobs/a/b | false | tenant resume jobs a/b
+          backlog.jobs/* | 9 | queue set jobs --tenant-backlog 9
+          weight.jobs/o'neil; ls | 2 | tenant set jobs 'o'\\''neil; ls' --weight 2
+          concurrency.customer:* | 2 | limit set 'customer:*' --concurrency 2
+          throttle.jobs/* | .5, 1e1 | queue set jobs --tenant-rate 0.5/s --tenant-burst 10
+          throttle.jobs/* | fast | queue set jobs --tenant-rate RATE/s --tenant-burst BURST
+          """)
+  void shouldNameTheCommandForASetting(String key, String value, String command) {
     assertThat(ConfigParser.parse(key, value))
         .isInstanceOfSatisfying(
             ConfigParser.Invalid.class,
-            it -> {
-              assertThat(it.problem().field()).isEqualTo(field);
-              assertThat(it.problem().problem()).contains(expected);
-            });
-  }
-
-  @Test
-  void shouldLeaveWeightsWithoutAQueueToScripts() {
-    assertThat(ConfigParser.parse("weight.acme", "5")).isEqualTo(new ConfigParser.Text());
+            it -> assertThat(it.problem().problem()).endsWith("; use: vez " + command));
   }
 
   private static ConfigParser.Entry set(Target target, String text, Settings settings) {
-    return new ConfigParser.OfSetting(
-        new SettingsChange(target, SettingsChange.Mode.SET_CONFIG, settings, List.of(), text, ""));
+    return new ConfigParser.Throttle(
+        new SettingsChange(target, SettingsChange.Mode.OVERRIDE, settings, List.of(), text, ""));
   }
 
   private static ConfigParser.Entry clear(Target target, Setting... settings) {
-    return new ConfigParser.OfSetting(
+    return new ConfigParser.Throttle(
         new SettingsChange(
-            target, SettingsChange.Mode.SET_CONFIG, Settings.NONE, List.of(settings), "", ""));
+            target, SettingsChange.Mode.OVERRIDE, Settings.NONE, List.of(settings), "", ""));
   }
 
   private static Settings rate(long rateMicros, long burstMicros) {

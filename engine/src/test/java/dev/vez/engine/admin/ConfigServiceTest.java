@@ -3,8 +3,6 @@ package dev.vez.engine.admin;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.vez.domain.config.ConfigLimits;
-import dev.vez.domain.config.Setting;
-import dev.vez.domain.record.QueueRecord;
 import dev.vez.domain.record.RecordKey;
 import dev.vez.engine.EngineOptions;
 import dev.vez.engine.TestNode;
@@ -143,25 +141,6 @@ class ConfigServiceTest {
 
     assertThat(node.stats("orders").sharedLimits()).isEmpty();
     assertThat(list("")).isEmpty();
-  }
-
-  @Test
-  void shouldHaveTheLimitOnAttemptsInItsGroupWhenItAnswers() {
-    node.createQueue("orders");
-    CompletableFuture<Result<Done>> set = set("queue.orders.max_attempts", "2");
-    node.scheduler.runUntil(set::isDone);
-
-    assertThat(maxAttemptsOfQueues()).containsExactlyInAnyOrder(2, -1);
-
-    node.accepted(set("queue.orders.max_attempts", ""));
-    assertThat(maxAttemptsOfQueues()).containsOnly(-1);
-  }
-
-  private List<Integer> maxAttemptsOfQueues() {
-    return node.store().image().all(RecordKey.Type.QUEUE).stream()
-        .map(record -> ((QueueRecord) record).settings().get(Setting.MAX_ATTEMPTS))
-        .map(max -> max instanceof Long set ? set.intValue() : -1)
-        .toList();
   }
 
   @Test

@@ -7,6 +7,7 @@ import dev.vez.domain.config.Settings;
 import dev.vez.domain.config.SettingsChange;
 import dev.vez.domain.config.Target;
 import dev.vez.domain.config.TextMap;
+import dev.vez.domain.record.QueueRecord;
 import dev.vez.domain.record.RecordKey;
 import dev.vez.engine.RecordingSink;
 import dev.vez.engine.TestNode;
@@ -19,6 +20,7 @@ import dev.vez.ports.result.Rejection;
 import dev.vez.ports.result.Result;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -210,23 +212,45 @@ class SettingsServiceTest {
   }
 
   @Test
-  void shouldShowTheTextThatWasSetOrElseTheValueUnderFilasNames() {
-    node.createQueue(
-        QUEUE, Settings.of(Setting.PER_TENANT_RATE, 500_000).with(Setting.PAUSED, true));
-    assertThat(config()).containsExactly("paused.orders=true", "throttle.orders/*=0.5,1");
+  void shouldShowTheTextThatWasSetOrElseTheRateUnderAThrottleKey() {
+    Target limit = Target.ofLimit("orders/acme");
+    node.createQueue(QUEUE, Settings.of(Setting.PER_TENANT_RATE, 1));
+    node.accepted(override(ACME, Settings.of(Setting.RATE, 1)));
+    node.accepted(declare(limit, Settings.of(Setting.RATE, 500_000)));
+    assertThat(config()).containsExactly("throttle.orders/acme=0.5,1");
 
-    node.accepted(node.engine().config().setConfig("throttle.orders/*", "2.0, 1e1"));
-    node.accepted(override(ORDERS, Settings.of(Setting.PAUSED, false)));
+    node.accepted(node.engine().config().setConfig("throttle.orders/acme", "2.0, 1e1"));
+    node.accepted(override(limit, Settings.of(Setting.PAUSED, false)));
     node.crashAndRestart();
-    assertThat(config()).containsExactly("throttle.orders/*=2.0, 1e1");
-    assertThat(get(ORDERS).overridden().get(Setting.PER_TENANT_BURST)).isEqualTo(10_000_000L);
+    assertThat(config()).containsExactly("throttle.orders/acme=2.0, 1e1");
+    assertThat(get(limit).overridden().get(Setting.BURST)).isEqualTo(10_000_000L);
 
-    node.accepted(override(ORDERS, Settings.of(Setting.PER_TENANT_BURST, 4_000_000)));
-    assertThat(config()).containsExactly("throttle.orders/*=2,4");
-    node.accepted(node.engine().config().setConfig("throttle.orders/*", ""));
-    assertThat(config()).containsExactly("throttle.orders/*=0.5,1");
-    node.accepted(node.engine().admin().deleteQueue(QUEUE));
+    node.accepted(override(limit, Settings.of(Setting.BURST, 4_000_000)));
+    assertThat(config()).containsExactly("throttle.orders/acme=2,4");
+    node.accepted(node.engine().config().setConfig("throttle.orders/acme", ""));
+    assertThat(config()).containsExactly("throttle.orders/acme=0.5,1");
+    node.accepted(declare(limit, Settings.NONE));
+    node.accepted(override(limit, Settings.NONE, Setting.PAUSED));
     assertThat(config()).isEmpty();
+  }
+
+  @Test
+  void shouldHaveTheLimitOnAttemptsInItsGroupWhenItAnswers() {
+    node.createQueue(QUEUE);
+    var set = override(ORDERS, Settings.of(Setting.MAX_ATTEMPTS, 2)).toCompletableFuture();
+    node.scheduler.runUntil(set::isDone);
+
+    assertThat(maxAttemptsOfQueues()).containsExactly(2L);
+
+    node.accepted(override(ORDERS, Settings.NONE, Setting.MAX_ATTEMPTS));
+    assertThat(maxAttemptsOfQueues()).isEmpty();
+  }
+
+  private List<Object> maxAttemptsOfQueues() {
+    return node.store().image().all(RecordKey.Type.QUEUE).stream()
+        .map(record -> ((QueueRecord) record).settings().get(Setting.MAX_ATTEMPTS))
+        .filter(Objects::nonNull)
+        .toList();
   }
 
   @Test
@@ -297,7 +321,9 @@ class SettingsServiceTest {
     assertInvalid(declare(Target.ofQueue("a".repeat(255) + ".dlq"), valid), "target.queue", "255");
     assertInvalid(
         declare(Target.ofTenant(QUEUE, "*"), Settings.NONE), "target.tenant", "per_tenant");
-    assertInvalid(declare(Target.ofLimit("a/b"), Settings.NONE), "target.limit", "slash");
+    for (String limit : List.of("a/*", "*", "tenant:a*", "a:b:*")) {
+      assertInvalid(declare(Target.ofLimit(limit), Settings.NONE), "target.limit", "stand alone");
+    }
     assertInvalid(
         declare(Target.ofLimit("c:{tenant}"), Settings.NONE), "target.limit", "customer:*");
 
@@ -313,7 +339,9 @@ class SettingsServiceTest {
     IntStream.range(0, 6).forEach(i -> node.createQueue("q" + i, script));
     node.accepted(declare(Target.ofTenant("q5", "a/b"), Settings.of(Setting.WEIGHT, 2)));
     node.accepted(declare(Target.ofLimit("llm"), Settings.of(Setting.PAUSED, true)));
-    node.accepted(node.engine().config().setConfig("paused.missing", "true"));
+    node.createQueue("deleted");
+    node.accepted(override(Target.ofQueue("deleted"), Settings.of(Setting.PAUSED, true)));
+    node.accepted(node.engine().admin().deleteQueue("deleted"));
 
     Page first = list("", "");
     Page second = list("", first.nextPageToken());

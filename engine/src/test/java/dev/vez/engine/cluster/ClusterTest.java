@@ -315,8 +315,9 @@ class ClusterTest {
     long leader = stats(1, "orders").leaderNodeId();
     long other = leader % 3 + 1;
     RecordingSink sink = new RecordingSink().handingOver();
-    Done _ =
-        cluster.accepted(cluster.config(other).setConfig("queue.orders.max_per_consumer", "2"));
+    SettingsChange limit =
+        SettingsChange.override(Target.ofQueue("orders"), Settings.of(Setting.MAX_PER_CONSUMER, 2));
+    cluster.accepted(cluster.settings(other).change(limit, false));
     cluster.scheduler.runReady();
     cluster.accepted(sink.consume(cluster.engine(leader).messaging(), "orders", 64));
     for (int i = 0; i < 10; i++) {

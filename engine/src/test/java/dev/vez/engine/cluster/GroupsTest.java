@@ -522,13 +522,18 @@ class GroupsTest {
   @Test
   void shouldDeleteTheGroupOfAQueueOnlyWhenNoOverrideRemains() {
     cluster.accepted(cluster.config(1).setConfig("groups.per_queue", "true"));
-    cluster.accepted(cluster.config(5).setConfig("paused.mail", "true"));
+    Target mail = Target.ofQueue("mail");
     cluster.createQueue(5, "mail");
+    SettingsChange pause = SettingsChange.override(mail, Settings.of(Setting.PAUSED, true));
+    cluster.accepted(cluster.settings(5).change(pause, false));
     cluster.accepted(cluster.admin(5).deleteQueue("mail"));
     cluster.scheduler.advanceMillis(60_000);
     assertThat(listed()).extracting(NamedGroup::name).contains("queue:mail");
 
-    cluster.accepted(cluster.config(5).setConfig("paused.mail", ""));
+    cluster.createQueue(5, "mail");
+    SettingsChange reset = SettingsChange.override(mail, Settings.NONE, Setting.PAUSED);
+    cluster.accepted(cluster.settings(5).change(reset, false));
+    cluster.accepted(cluster.admin(5).deleteQueue("mail"));
     cluster.scheduler.advanceMillis(32_000);
     assertThat(listed()).extracting(NamedGroup::name).containsExactly("billing");
   }

@@ -304,7 +304,7 @@ final class TestCluster {
   private static Route routeOf(Class<?> service, Object request) {
     return switch (request) {
       case String text ->
-          service == ConfigAdmin.class ? new Route.ToConfigKey(text) : Route.ofQueue(text);
+          service == ConfigAdmin.class ? Route.ofConfigKey(text) : Route.ofQueue(text);
       case NewQueue it -> Route.ofQueue(it.name());
       case PublishInput it -> Route.ofQueue(it.queue());
       case SettleInput it -> Route.ofQueue(it.queue());

@@ -254,7 +254,7 @@ public final class SampleCommands {
         new ChangeSettings(
             new SettingsChange(
                 Target.ofTenant("orders", "tenant"),
-                SettingsChange.Mode.SET_CONFIG,
+                SettingsChange.Mode.OVERRIDE,
                 settings,
                 List.of(Setting.WEIGHT),
                 "64",

@@ -2,20 +2,25 @@ package dev.vez.engine.delivery;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.vez.domain.config.Setting;
+import dev.vez.domain.config.Settings;
+import dev.vez.domain.config.SettingsChange;
+import dev.vez.domain.config.Target;
 import dev.vez.domain.id.LeaseId;
 import dev.vez.engine.RecordingSink;
 import dev.vez.engine.TestNode;
 import dev.vez.ports.delivery.Delivery;
 import dev.vez.ports.delivery.Settled;
 import dev.vez.ports.delivery.SubscribeRequest;
-import dev.vez.ports.result.Done;
 import dev.vez.ports.result.Rejection;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The setting {@code queue.NAME.max_per_consumer}. */
+/** The setting {@code max_per_consumer}. */
 class ConsumerLimitTest {
+
+  private static final Target ORDERS = Target.ofQueue("orders");
 
   private static final int WINDOW = 64;
 
@@ -23,7 +28,7 @@ class ConsumerLimitTest {
 
   @Test
   void shouldLeaseNoMoreThanTheLimitUntilAMessageIsSettled() {
-    limit("orders", "3");
+    limit(3);
     publish("orders", 10);
     RecordingSink sink = consume();
     assertThat(sink.deliveries()).hasSize(3);
@@ -40,7 +45,7 @@ class ConsumerLimitTest {
 
   @Test
   void shouldCountALeaseThatExpires() {
-    limit("orders", "2");
+    limit(2);
     publish("orders", 5);
     RecordingSink sink = consume();
     assertThat(sink.deliveries()).hasSize(2);
@@ -52,21 +57,22 @@ class ConsumerLimitTest {
 
   @Test
   void shouldApplyANewLimitToNewStreamsOnly() {
-    limit("orders", "1");
+    limit(1);
     publish("orders", 200);
     RecordingSink before = consume();
 
-    limit("orders", "10");
+    limit(10);
     assertThat(before.deliveries()).hasSize(1);
     assertThat(consume().deliveries()).hasSize(10);
-    limit("orders", "");
+    node.accepted(
+        node.change(SettingsChange.override(ORDERS, Settings.NONE, Setting.MAX_PER_CONSUMER)));
     assertThat(consume().deliveries()).as("the default").hasSize(100);
   }
 
   /** One slow message must not block the consumer's remaining capacity. */
   @Test
   void shouldGiveOneMessageForEachOneThatIsSettled() {
-    limit("orders", "20");
+    limit(20);
     publish("orders", 100);
     RecordingSink sink = consume();
 
@@ -79,7 +85,7 @@ class ConsumerLimitTest {
   @Test
   void shouldHoldForEachConsumerOfTheQueueAndForNoOther() {
     node.createQueue("other");
-    limit("orders", "3");
+    limit(3);
     publish("orders", 10);
     publish("other", 10);
 
@@ -92,7 +98,7 @@ class ConsumerLimitTest {
 
   @Test
   void shouldNotHoldForConsumersThatGrantTheirCredit() {
-    limit("orders", "1");
+    limit(1);
     publish("orders", 10);
     RecordingSink sink = new RecordingSink().handingOver();
 
@@ -104,7 +110,7 @@ class ConsumerLimitTest {
 
   @Test
   void shouldHoldAfterARestart() {
-    limit("orders", "2");
+    limit(2);
     publish("orders", 10);
     node.stop();
     node.replaceProcess();
@@ -114,12 +120,12 @@ class ConsumerLimitTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"0", "-1", "many", "1000000", "1.5"})
-  void shouldRefuseWhatIsNoLimit(String value) {
-    assertThat(node.rejected(node.engine().config().setConfig(key("orders"), value)))
+  @ValueSource(longs = {0, -1, 1_000_000})
+  void shouldRefuseWhatIsNoLimit(long value) {
+    assertThat(node.rejected(node.change(limitTo(value))))
         .isInstanceOfSatisfying(
             Rejection.InvalidArgument.class,
-            it -> assertThat(it.problem()).startsWith("must be a whole number from 1 to 999999"));
+            it -> assertThat(it.problem()).contains("a whole number from 1 to 999999"));
   }
 
   private RecordingSink consume() {
@@ -141,12 +147,12 @@ class ConsumerLimitTest {
     node.scheduler.runReady();
   }
 
-  private void limit(String queue, String value) {
-    Done _ = node.accepted(node.engine().config().setConfig(key(queue), value));
+  private void limit(long max) {
+    node.accepted(node.change(limitTo(max)));
     node.scheduler.runReady();
   }
 
-  private static String key(String queue) {
-    return "queue." + queue + ".max_per_consumer";
+  private static SettingsChange limitTo(long max) {
+    return SettingsChange.override(ORDERS, Settings.of(Setting.MAX_PER_CONSUMER, max));
   }
 }

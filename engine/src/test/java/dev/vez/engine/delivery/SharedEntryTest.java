@@ -2,6 +2,10 @@ package dev.vez.engine.delivery;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.vez.domain.config.Setting;
+import dev.vez.domain.config.Settings;
+import dev.vez.domain.config.SettingsChange;
+import dev.vez.domain.config.Target;
 import dev.vez.domain.message.LeasedMessage;
 import dev.vez.engine.EngineOptions;
 import dev.vez.engine.RecordingSink;
@@ -108,7 +112,9 @@ class SharedEntryTest {
     node.hooks.deciding("limited", _ -> new EnqueueHookOutput("key", 1, List.of("api")));
     node.createQueue("slow", "limited");
     node.createQueue("other", "limited");
-    node.accepted(node.engine().config().setConfig("concurrency.api", "1"));
+    node.accepted(
+        node.change(
+            SettingsChange.override(Target.ofLimit("api"), Settings.of(Setting.CONCURRENCY, 1))));
     Subscription subscription = subscribe("slow", 10, sink);
     RecordingSink others = new RecordingSink().handingOver();
     subscribe("other", 10, others);

@@ -355,7 +355,7 @@ public final class RandomRecords {
         new Target(oneOf(TENANTS), oneOf(TENANTS)),
         new SettingsRecord.Layer(settings(), settings().present()),
         new SettingsRecord.Layer(settings(), settings().present()),
-        random.nextBoolean() ? List.of() : List.of(new ConfigRecord(oneOf(TENANTS), "v")),
+        random.nextBoolean() ? "" : oneOf(TENANTS),
         oneOf(TENANTS));
   }
 

@@ -616,7 +616,7 @@ public final class SampleRecords {
         new SettingsRecord.Layer(SETTINGS, List.of(Setting.SHARED_LIMITS)),
         new SettingsRecord.Layer(
             Settings.of(Setting.ON_ENQUEUE, "return 40"), List.of(Setting.ON_ENQUEUE)),
-        List.of(new ConfigRecord("key", "41")),
+        "41",
         "key-1");
   }
 

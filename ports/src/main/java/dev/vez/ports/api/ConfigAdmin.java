@@ -6,10 +6,9 @@ import java.util.List;
 import java.util.concurrent.CompletionStage;
 
 /**
- * The runtime configuration: keys with values, which scripts can read. Keys such as {@code
- * throttle.<key>} are Fila's names for overrides: see {@link
- * dev.vez.domain.config.Setting#configKey}. Lengths are measured in bytes of UTF-8. The threading
- * rules of {@link Messaging} apply.
+ * The runtime configuration: keys with values, which scripts can read. A {@link
+ * dev.vez.domain.config.ThrottleKey} overrides the rate of a shared limit. Lengths are measured in
+ * bytes of UTF-8. The threading rules of {@link Messaging} apply.
  */
 public interface ConfigAdmin {
 

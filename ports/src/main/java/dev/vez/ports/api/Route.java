@@ -1,6 +1,7 @@
 package dev.vez.ports.api;
 
 import dev.vez.domain.config.Target;
+import dev.vez.domain.config.ThrottleKey;
 import dev.vez.domain.id.GroupId;
 
 /** What chooses the Raft group of a call. Names need not be valid or exist. */
@@ -14,14 +15,14 @@ public sealed interface Route {
     return new ToOwner(Target.ofQueue(queue));
   }
 
+  /** Returns the route to the group that stores a key of the runtime configuration. */
+  static Route ofConfigKey(String key) {
+    Target limit = ThrottleKey.limitOf(key);
+    return limit == null ? DEFAULT : new ToOwner(limit);
+  }
+
   /** To the group that owns a queue with its tenants, or a shared limit. */
   record ToOwner(Target target) implements Route {}
-
-  /**
-   * To the owner of the setting that a key of the runtime configuration stands for; for other keys,
-   * to {@code default}.
-   */
-  record ToConfigKey(String key) implements Route {}
 
   /** To the group with a name. */
   record ToGroup(String name) implements Route {}

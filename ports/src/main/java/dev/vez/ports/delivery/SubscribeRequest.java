@@ -12,8 +12,8 @@ package dev.vez.ports.delivery;
 public record SubscribeRequest(String queue, long credit, int maxInFlight, AtEnd atEnd) {
 
   /**
-   * As {@code maxInFlight}: the configured limit of the queue, {@code queue.NAME.max_per_consumer},
-   * which may change during the subscription.
+   * As {@code maxInFlight}: the configured limit of the queue, {@code max_per_consumer}, which may
+   * change during the subscription.
    */
   public static final int LIMIT_OF_QUEUE = -1;
 

@@ -9,6 +9,7 @@ import dev.vez.simulation.audit.Event.CancelCalled;
 import dev.vez.simulation.audit.Event.CreateCalled;
 import dev.vez.simulation.audit.Event.DeleteCalled;
 import dev.vez.simulation.audit.Event.Delivered;
+import dev.vez.simulation.audit.Event.OverrideCalled;
 import dev.vez.simulation.audit.Event.PublishCalled;
 import dev.vez.simulation.audit.Event.PurgeCalled;
 import dev.vez.simulation.audit.Event.RedriveCalled;
@@ -212,6 +213,7 @@ public final class Auditor {
               "The worker with lease " + lease + " did not get the stop signal");
       case Event.Redriven(var call, var moved) -> onRedriven(call, moved);
       case Event.ConfigListed(var entries) -> config.listed(entries);
+      case Event.OverridesListed(var overrides) -> config.listedOverrides(overrides);
       case Event.StoreFailed(_, var incarnation) -> stores.failed(incarnation);
       case Event.Recounted recounted -> stores.recounted(recounted);
       case Event.FaultsEnded() -> {}
@@ -253,12 +255,14 @@ public final class Auditor {
       }
       case DeleteCalled call -> {
         queues.deleted(call, at);
+        config.deleted(call.queue());
         order.spoil(call.queue(), log.lastTerm(), log.lastTerm());
       }
       case SetConfigCalled call -> config.called(call, at);
       case RedriveCalled call -> queues.redriven(call, at);
       case PurgeCalled call -> queues.purged(call, at);
-      case UpdateCalled call -> config.declared(call.declared());
+      case OverrideCalled call -> config.called(call, at);
+      case UpdateCalled _ -> {}
     }
   }
 
@@ -318,6 +322,7 @@ public final class Auditor {
         order.spoil(call.queue(), open.calledInTerm(), log.lastTerm());
       }
       case SetConfigCalled call -> config.over(call, answer, at);
+      case OverrideCalled call -> config.over(call, answer, at);
       case RedriveCalled call -> queues.over(call, answer, at, log.lastIndex());
       case PurgeCalled call -> queues.over(call, answer, at, log.lastIndex());
       case UpdateCalled _ -> {}
@@ -368,6 +373,7 @@ public final class Auditor {
               RedriveCalled _,
               PurgeCalled _,
               UpdateCalled _,
+              OverrideCalled _,
               SetConfigCalled _ ->
               true;
           case PublishCalled _, CancelCalled _, SettleCalled _, SubscribeCalled _ -> false;
@@ -529,6 +535,7 @@ public final class Auditor {
           case CreateCalled _,
               DeleteCalled _,
               SetConfigCalled _,
+              OverrideCalled _,
               RedriveCalled _,
               PurgeCalled _,
               UpdateCalled _ ->

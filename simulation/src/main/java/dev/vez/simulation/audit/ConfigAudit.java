@@ -2,19 +2,20 @@ package dev.vez.simulation.audit;
 
 import dev.vez.domain.catalogue.CatalogueChange;
 import dev.vez.domain.config.Setting;
-import dev.vez.domain.record.ConfigRecord;
+import dev.vez.domain.config.Settings;
+import dev.vez.domain.config.Target;
 import dev.vez.simulation.audit.Event.LimitStep;
+import dev.vez.simulation.audit.Event.OverrideCalled;
 import dev.vez.simulation.audit.Event.Scheduled;
 import dev.vez.simulation.audit.Event.SetConfigCalled;
 import java.util.HashSet;
-import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks the runtime configuration: the values that the broker lists, and the limits that apply,
- * which must be exactly those that are configured.
+ * Checks the runtime configuration and overrides: the values that the broker lists, and the limits
+ * that apply, which must be exactly those that are configured.
  */
 final class ConfigAudit {
 
@@ -22,27 +23,37 @@ final class ConfigAudit {
 
   private final ThrottleAudit throttles;
   private final Findings findings;
-  private final ConfigStories stories;
+  private final ConfigStories<String> stories;
+  private final ConfigStories<SettingOf> overrides;
 
-  /** Values that may have been declared. A key without an override lists its declared value. */
-  private final Set<ConfigRecord> declared = new HashSet<>();
+  /** Queues that may have been deleted at some time. */
+  private final Set<String> deleted = new HashSet<>();
 
   ConfigAudit(boolean isReplicated, ThrottleAudit throttles, Findings findings) {
     this.throttles = throttles;
     this.findings = findings;
-    this.stories = new ConfigStories(isReplicated);
+    this.stories = new ConfigStories<>(isReplicated);
+    this.overrides = new ConfigStories<>(isReplicated);
   }
 
   void called(SetConfigCalled call, long at) {
-    stories.called(call, at);
+    stories.called(call, call.key(), call.value(), at);
   }
 
-  void declared(List<ConfigRecord> values) {
-    declared.addAll(values);
+  void called(OverrideCalled call, long at) {
+    overrides.called(call, call.setting(), call.setting().valueIn(call.values()), at);
+  }
+
+  void deleted(String queue) {
+    deleted.add(queue);
+  }
+
+  void over(OverrideCalled call, AuditedAnswer answer, long at) {
+    overrides.over(call, call.setting(), answer, at);
   }
 
   void over(SetConfigCalled call, AuditedAnswer answer, long at) {
-    stories.over(call, answer, at);
+    stories.over(call, call.key(), answer, at);
     if (answer == AuditedAnswer.ACCEPTED) {
       checkRates(call.key());
     }
@@ -56,32 +67,47 @@ final class ConfigAudit {
       }
     }
     for (CatalogueChange.SetConcurrency change : event.slots()) {
-      String key = "concurrency." + change.sharedLimit();
+      SettingOf key = new SettingOf(Target.ofLimit(change.sharedLimit()), Setting.CONCURRENCY);
       String value = change.max() == Setting.UNSET ? "" : Long.toString(change.max());
-      Set<String> expected = stories.values(key);
+      Set<String> expected = overrides.values(key);
       if (!expected.contains(value)) {
-        breach(value, key, expected);
+        breach(value, key.toString(), expected);
       }
     }
   }
 
   void listed(Map<String, String> entries) {
     for (String key : stories.keys()) {
-      String shown = entries.getOrDefault(key, "");
-      Set<String> expected = stories.values(key);
-      if (!expected.contains(shown)
-          && !(expected.contains("") && declared.contains(new ConfigRecord(key, shown)))) {
-        findings.breach(
-            Invariant.ACCEPTED_CONFIG_STAYS,
-            "The value of " + key + " is listed as " + shown + ", but must be one of " + expected);
-      }
+      checkListed(key, entries.getOrDefault(key, ""), stories.values(key));
       checkRates(key);
     }
   }
 
+  void listedOverrides(Map<Target, Settings> listed) {
+    for (SettingOf key : overrides.keys()) {
+      String queue = key.target().queue();
+      String shown = key.valueIn(listed.getOrDefault(key.target(), Settings.NONE));
+      // The overrides of a missing queue are not listed, and only some of them outlast it.
+      boolean mayBeGone =
+          !queue.isEmpty()
+              && (!listed.containsKey(Target.ofQueue(queue))
+                  || (deleted.contains(queue) && !key.setting().requiresGlobalAdmin()));
+      if (!shown.isEmpty() || !mayBeGone) {
+        checkListed(key.toString(), shown, overrides.values(key));
+      }
+    }
+  }
+
+  private void checkListed(String key, String shown, Set<String> expected) {
+    if (!expected.contains(shown)) {
+      findings.breach(
+          Invariant.ACCEPTED_CONFIG_STAYS,
+          "The value of " + key + " is listed as " + shown + ", but must be one of " + expected);
+    }
+  }
+
   private void checkRates(String key) {
-    // The rates of tenants are settings of their queues.
-    if (key.startsWith(THROTTLE_PREFIX) && !key.contains("/")) {
+    if (key.startsWith(THROTTLE_PREFIX)) {
       checkRate(key, throttles.limits(key.substring(THROTTLE_PREFIX.length())));
     }
   }

@@ -1,17 +1,20 @@
 package dev.vez.simulation.audit;
 
-import dev.vez.simulation.audit.Event.SetConfigCalled;
+import dev.vez.simulation.audit.Event.Called;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * Derives from the results of calls which values each key of the runtime configuration may have.
+ * Derives from the results of calls which values a configuration key or an override may have.
+ *
+ * @param <K> identifies the key or the override
  */
-final class ConfigStories {
+final class ConfigStories<K> {
 
   /** Event number that is later than all others. */
   private static final long NEVER = Long.MAX_VALUE;
@@ -31,7 +34,7 @@ final class ConfigStories {
   }
 
   private final boolean isReplicated;
-  private final Map<String, List<Change>> stories = new HashMap<>();
+  private final Map<K, List<Change>> stories = new LinkedHashMap<>();
   private final Map<Long, Change> open = new HashMap<>();
 
   /**
@@ -42,19 +45,19 @@ final class ConfigStories {
     this.isReplicated = isReplicated;
   }
 
-  void called(SetConfigCalled call, long at) {
-    Change change = new Change(call.value(), call.incarnation(), at);
-    story(call.key()).add(change);
+  void called(Called call, K key, String value, long at) {
+    Change change = new Change(value, call.incarnation(), at);
+    story(key).add(change);
     open.put(call.call(), change);
   }
 
   /** A call was answered, or its node has failed. */
-  void over(SetConfigCalled call, AuditedAnswer answer, long at) {
+  void over(Called call, K key, AuditedAnswer answer, long at) {
     Change change = open.remove(call.call());
     if (change == null) {
       return;
     }
-    List<Change> story = story(call.key());
+    List<Change> story = story(key);
     if (answer.isFailure()) {
       story.remove(change);
     } else if (answer == AuditedAnswer.ACCEPTED) {
@@ -64,15 +67,15 @@ final class ConfigStories {
   }
 
   /** Returns the values that a key may have now; the empty string stands for no entry. */
-  Set<String> values(String key) {
+  Set<String> values(K key) {
     Set<String> values = new TreeSet<>();
     story(key).forEach(change -> values.add(change.value));
     return values;
   }
 
   /** Returns all keys that were set or may have been set. */
-  Iterable<String> keys() {
-    return stories.keySet().stream().sorted().toList();
+  Iterable<K> keys() {
+    return List.copyOf(stories.keySet());
   }
 
   private boolean isSuperseded(Change earlier, Change accepted) {
@@ -82,7 +85,7 @@ final class ConfigStories {
         || (!isReplicated && earlier.incarnation < accepted.incarnation);
   }
 
-  private List<Change> story(String key) {
+  private List<Change> story(K key) {
     return stories.computeIfAbsent(
         key,
         _ -> {

@@ -2,6 +2,8 @@ package dev.vez.simulation.audit;
 
 import dev.vez.domain.catalogue.CatalogueChange;
 import dev.vez.domain.config.DynamicGroupSetting;
+import dev.vez.domain.config.Settings;
+import dev.vez.domain.config.Target;
 import dev.vez.domain.hash.Digest;
 import dev.vez.domain.id.LeaseId;
 import dev.vez.domain.id.MessageId;
@@ -9,7 +11,6 @@ import dev.vez.domain.id.MessagePosition;
 import dev.vez.domain.id.QueueId;
 import dev.vez.domain.message.LimitAmount;
 import dev.vez.domain.message.Publication;
-import dev.vez.domain.record.ConfigRecord;
 import dev.vez.domain.record.LaneCounts;
 import dev.vez.domain.record.RecordKey;
 import dev.vez.ports.delivery.Verdict;
@@ -123,12 +124,19 @@ public sealed interface Event {
   record PurgeCalled(long call, int incarnation, String queue) implements Called {}
 
   /** Changes the configuration of a queue. */
-  record UpdateCalled(long call, int incarnation, String queue, List<ConfigRecord> declared)
+  record UpdateCalled(long call, int incarnation, String queue) implements Called {}
+
+  /**
+   * Overrides one setting, or a rate with its burst.
+   *
+   * @param values the new values; none to remove the override
+   */
+  record OverrideCalled(long call, int incarnation, SettingOf setting, Settings values)
       implements Called {
 
-    /** A call that declares no value that the runtime configuration lists. */
-    public UpdateCalled(long call, int incarnation, String queue) {
-      this(call, incarnation, queue, List.of());
+    @Override
+    public String queue() {
+      return setting.target().queue();
     }
   }
 
@@ -381,6 +389,9 @@ public sealed interface Event {
 
   /** The configuration as listed by the broker. */
   record ConfigListed(Map<String, String> entries) implements Event {}
+
+  /** The overrides as listed by the broker, for all queues and all targets that have settings. */
+  record OverridesListed(Map<Target, Settings> overrides) implements Event {}
 
   /** A leader appended an entry that was proposed for another term. */
   record StaleAppended(long index, long term) implements Event {}

@@ -36,6 +36,14 @@ public record RunFacts(
   /** Begins the names of the tenants that are erased. */
   public static final String LEAVING = "leaving-";
 
-  /** A tenant without messages. Its override keeps a queue's name in its Raft group. */
-  public static final String ANCHOR = "anchor";
+  /**
+   * Suffix of a short-lived queue that belongs to the same Raft group as the queue without it, but
+   * is not linked to that queue or its dead-letter queue.
+   */
+  public static final String ANCHOR = ".dlq.dlq.dlq";
+
+  /** Whether a queue exists only to exercise Raft groups. */
+  public static boolean isTemporary(String queue) {
+    return queue.startsWith(TEMPORARY) || queue.endsWith(ANCHOR);
+  }
 }

@@ -319,7 +319,7 @@ final class EntryMutants {
                     it.mode(),
                     it.settings().with(setting, it.settings().number(setting) * 10),
                     it.clear(),
-                    it.text(),
+                    it.rateText(),
                     it.clientId())
                 : it);
   }

@@ -1,7 +1,11 @@
 package dev.vez.simulation.workload;
 
+import dev.vez.domain.config.Setting;
+import dev.vez.domain.config.Settings;
+import dev.vez.domain.config.Target;
 import dev.vez.ports.api.Redrive;
 import dev.vez.simulation.audit.AuditedAnswer;
+import dev.vez.simulation.audit.SettingOf;
 import dev.vez.simulation.cluster.ClusterView;
 import dev.vez.simulation.world.Connection;
 import dev.vez.simulation.world.Endpoint;
@@ -107,10 +111,12 @@ final class Administrator {
   private void limitAttempts(QueuePlan queue) {
     Endpoint node = cluster.nodeToCall();
     if (node != null) {
-      gateway.setConfig(
+      gateway.override(
           new Connection(world, node),
-          "queue." + queue.name() + ".max_attempts",
-          chance().percent(20) ? "" : Integer.toString(chance().skewed(0, 4)),
+          new SettingOf(Target.ofQueue(queue.name()), Setting.MAX_ATTEMPTS),
+          chance().percent(20)
+              ? Settings.NONE
+              : Settings.of(Setting.MAX_ATTEMPTS, chance().skewed(0, 4)),
           _ -> {});
     }
   }

@@ -1,11 +1,12 @@
 package dev.vez.simulation.workload;
 
+import dev.vez.domain.config.Setting;
+import dev.vez.domain.config.Settings;
 import dev.vez.domain.config.SettingsChange;
 import dev.vez.domain.config.Target;
 import dev.vez.domain.id.LeaseId;
 import dev.vez.domain.message.LeasedMessage;
 import dev.vez.domain.message.WorkReport;
-import dev.vez.domain.record.SettingsRecord;
 import dev.vez.ports.api.CancelRequest;
 import dev.vez.ports.api.ConfigEntry;
 import dev.vez.ports.api.PublishSequence;
@@ -23,12 +24,16 @@ import dev.vez.simulation.audit.AuditedAnswer;
 import dev.vez.simulation.audit.Event;
 import dev.vez.simulation.audit.Event.Called;
 import dev.vez.simulation.audit.Event.Verb;
+import dev.vez.simulation.audit.SettingOf;
 import dev.vez.simulation.world.Connection;
 import dev.vez.simulation.world.World;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.function.ObjLongConsumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -231,11 +236,7 @@ final class Gateway {
   void declare(Connection connection, SettingsChange change, Consumer<AuditedAnswer> onAnswer) {
     Target target = change.target();
     Called called =
-        new Event.UpdateCalled(
-            world.nextNumber(),
-            connection.incarnation(),
-            target.queue(),
-            SettingsRecord.empty(target).with(change).configEntries());
+        new Event.UpdateCalled(world.nextNumber(), connection.incarnation(), target.queue());
     Runnable declare =
         () ->
             call(
@@ -356,6 +357,42 @@ final class Gateway {
                 called,
                 () -> connection.node().config().setConfig(key, value),
                 onAnswer));
+  }
+
+  /**
+   * Overrides one setting, or a rate with its burst. Removes the override if there are no values.
+   */
+  void override(
+      Connection connection, SettingOf setting, Settings values, Consumer<AuditedAnswer> onAnswer) {
+    Called called =
+        new Event.OverrideCalled(world.nextNumber(), connection.incarnation(), setting, values);
+    Setting[] clear =
+        Stream.concat(Stream.of(setting.setting()), Stream.ofNullable(setting.setting().burst()))
+            .filter(each -> !values.has(each))
+            .toArray(Setting[]::new);
+    SettingsChange change = SettingsChange.override(setting.target(), values, clear);
+    connection.toNode(
+        () ->
+            call(
+                connection,
+                called,
+                () -> connection.node().settings().change(change, false),
+                onAnswer));
+  }
+
+  /** Lists the overrides, which fit on one page. There is no answer if that fails. */
+  void listOverrides(Connection connection, Consumer<Map<Target, Settings>> onAnswer) {
+    connection.toNode(
+        () ->
+            world.listen(
+                connection.node().settings().list("", _ -> true, ""),
+                result -> {
+                  if (result instanceof Result.Accepted<SettingsAdmin.Page>(var page)) {
+                    Map<Target, Settings> overrides = new TreeMap<>();
+                    page.targets().forEach(view -> overrides.put(view.target(), view.overridden()));
+                    connection.toClient(() -> onAnswer.accept(overrides));
+                  }
+                }));
   }
 
   /** Lists the configuration. There is no answer if that fails. */

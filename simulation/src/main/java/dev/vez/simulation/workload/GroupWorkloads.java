@@ -1,7 +1,12 @@
 package dev.vez.simulation.workload;
 
+import dev.vez.domain.config.Setting;
+import dev.vez.domain.config.Settings;
+import dev.vez.domain.config.SettingsChange;
+import dev.vez.domain.config.Target;
 import dev.vez.domain.record.DirectoryRecord;
 import dev.vez.ports.result.Done;
+import dev.vez.ports.result.Rejection;
 import dev.vez.ports.result.Result;
 import dev.vez.ports.storage.RecordImage;
 import dev.vez.simulation.audit.Event;
@@ -29,14 +34,19 @@ public final class GroupWorkloads {
 
   private static final long RETRY_MICROS_MAX = 500_000;
 
-  /** A call that is repeated until it is accepted, and what follows it. */
-  private record Step(Function<Endpoint, CompletionStage<Result<Done>>> call, Runnable then) {}
+  /**
+   * A call that is repeated until it is accepted, and what follows it.
+   *
+   * @param queue the queue whose group gets the call; empty for {@code default}
+   */
+  private record Step<T>(
+      String queue, Function<Endpoint, CompletionStage<Result<T>>> call, Runnable then) {}
 
   private final World world;
   private final SimulatedCluster cluster;
   private final GroupPlan plan;
   private final Map<Integer, RecordImage> restored;
-  private final ArrayDeque<Step> steps = new ArrayDeque<>();
+  private final ArrayDeque<Step<?>> steps = new ArrayDeque<>();
   private final Map<Integer, Workload> workloads = new TreeMap<>();
   private final Workload ofDefault;
 
@@ -67,15 +77,14 @@ public final class GroupWorkloads {
   public void start() {
     ofDefault.start();
     if (plan.isPerQueue()) {
-      plan.parts()
-          .getFirst()
-          .queues()
-          .forEach(queue -> steps.add(new Step(node -> anchor(node, queue.name()), () -> {})));
+      plan.parts().getFirst().queues().forEach(queue -> addAnchor(queue.name(), () -> {}));
       steps.add(
-          new Step(
-              node -> node.config().setConfig(DirectoryRecord.PER_QUEUE_KEY, "true"), () -> {}));
+          new Step<>(
+              "",
+              node -> node.config().setConfig(DirectoryRecord.PER_QUEUE_KEY, "true"),
+              () -> {}));
     }
-    IntStream.range(1, plan.parts().size()).mapToObj(this::creation).forEach(steps::add);
+    IntStream.range(1, plan.parts().size()).forEach(this::addCreation);
     repeatNextStep();
     if (plan.replacesNode()) {
       new NodeReplacement(world, cluster).start();
@@ -85,33 +94,58 @@ public final class GroupWorkloads {
     }
   }
 
-  private Step creation(int number) {
+  private void addCreation(int number) {
     Scenario part = plan.parts().get(number);
     String queue = part.queues().getFirst().name();
-    return new Step(
-        node ->
-            plan.isPerQueue()
-                ? anchor(node, queue)
-                : node.groups()
-                    .create(GroupPlan.nameOf(number), plan.patternsOf(number), List.of()),
-        () -> add(part, queue).start());
+    Runnable start = () -> add(part, queue).start();
+    if (plan.isPerQueue()) {
+      addAnchor(queue, start);
+    } else {
+      steps.add(
+          new Step<>(
+              "",
+              node ->
+                  node.groups()
+                      .create(GroupPlan.nameOf(number), plan.patternsOf(number), List.of()),
+              start));
+    }
   }
 
-  /** Sets an override, which decides the group of a queue, and outlasts deletions of the queue. */
-  private static CompletionStage<Result<Done>> anchor(Endpoint node, String queue) {
-    return node.config().setConfig("weight." + queue + "/" + RunFacts.ANCHOR, "2");
+  /**
+   * Leaves the override of a deleted queue behind. It decides the group of {@code queue}, and keeps
+   * the name there while that queue is deleted.
+   */
+  private void addAnchor(String queue, Runnable then) {
+    Target anchor = Target.ofQueue(queue + RunFacts.ANCHOR);
+    for (SettingsChange change :
+        List.of(
+            SettingsChange.declare(anchor, Settings.of(Setting.VISIBILITY_TIMEOUT, 5_000)),
+            SettingsChange.override(anchor, Settings.of(Setting.PAUSED, true)))) {
+      steps.add(new Step<>(queue, node -> node.settings().change(change, false), () -> {}));
+    }
+    steps.add(new Step<>(queue, node -> deleteIfExists(node, anchor.queue()), then));
+  }
+
+  private static CompletionStage<Result<Done>> deleteIfExists(Endpoint node, String queue) {
+    return node.admin()
+        .deleteQueue(queue)
+        .thenApply(
+            result ->
+                result instanceof Result.Rejected<Done>(Rejection.QueueNotFound _)
+                    ? Result.accepted(Done.INSTANCE)
+                    : result);
   }
 
   private void repeatNextStep() {
-    Step step = steps.peek();
+    Step<?> step = steps.peek();
     if (step != null) {
-      new ShortCalls(world, new ClusterView(world, cluster, ""))
+      new ShortCalls(world, new ClusterView(world, cluster, step.queue()))
           .call(step.call(), _ -> complete(step));
       world.afterMicros(world.chance().between(1, RETRY_MICROS_MAX), this::repeatNextStep);
     }
   }
 
-  private void complete(Step step) {
+  private void complete(Step<?> step) {
     if (steps.remove(step)) {
       step.then().run();
       if (steps.isEmpty()) {

@@ -199,14 +199,9 @@ public record Scenario(
     return features.contains(feature);
   }
 
-  /**
-   * Whether an admin of only some queues creates and changes this queue. Such a queue is never
-   * deleted, because the audits of settings expect overrides to outlast their queue.
-   */
+  /** Whether an admin of only some queues creates and changes this queue. */
   boolean isRestricted(String queue) {
-    return has(Feature.UNUSUAL_REQUESTS)
-        && churnEveryMillis == 0
-        && queue.equals(queues.getFirst().name());
+    return has(Feature.UNUSUAL_REQUESTS) && queue.equals(queues.getFirst().name());
   }
 
   /**

@@ -1,8 +1,11 @@
 package dev.vez.simulation.workload;
 
-import dev.vez.domain.config.TenantSettings;
+import dev.vez.domain.config.Setting;
+import dev.vez.domain.config.Settings;
+import dev.vez.domain.config.Target;
+import dev.vez.ports.api.QueueSummary;
 import dev.vez.simulation.audit.AuditedAnswer;
-import dev.vez.simulation.audit.RateLimit;
+import dev.vez.simulation.audit.SettingOf;
 import dev.vez.simulation.cluster.ClusterView;
 import dev.vez.simulation.world.Connection;
 import dev.vez.simulation.world.Endpoint;
@@ -13,6 +16,8 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Changes settings of tenants while messages are being delivered: concurrency limits, rates,
@@ -31,10 +36,13 @@ final class TenantSettingAdministrator {
   private final ClusterView cluster;
   private final Gateway gateway;
   private final Declarer declarer;
-  private final List<String> names = new ArrayList<>();
+  private final List<SettingOf> settings = new ArrayList<>();
 
-  /** Names of entries that are removed for good. */
-  private final Set<String> calm = new HashSet<>();
+  /** Overrides that are removed for good. */
+  private final Set<SettingOf> calm = new HashSet<>();
+
+  /** Overrides that could not be removed because their queue was missing. They may outlast it. */
+  private final Set<SettingOf> withoutQueue = new HashSet<>();
 
   TenantSettingAdministrator(World world, ClusterView cluster, Gateway gateway, Scenario scenario) {
     this.world = world;
@@ -42,34 +50,36 @@ final class TenantSettingAdministrator {
     this.gateway = gateway;
     this.declarer = new Declarer(world, cluster, gateway, scenario);
     if (scenario.hasTenantSettings()) {
-      scenario.queues().forEach(this::addNames);
-      scenario.limitNames().forEach(tenant -> names.add("concurrency." + tenant));
+      scenario.queues().forEach(this::addSettings);
+      scenario.limitNames().forEach(name -> add(Target.ofLimit(name), Setting.CONCURRENCY));
     }
     if (scenario.hasTenantRates()) {
       scenario.queues().forEach(this::addRates);
     }
   }
 
-  private void addNames(QueuePlan queue) {
-    names.add("paused." + queue.name());
-    names.add("concurrency." + queue.name() + "/*");
-    names.add(fairBy(queue.name()));
+  private void addSettings(QueuePlan queue) {
+    add(
+        Target.ofQueue(queue.name()),
+        Setting.PAUSED,
+        Setting.PER_TENANT_CONCURRENCY,
+        Setting.FAIR_BY);
     for (FlowPlan flow : queue.flows()) {
-      String target = queue.name() + "/" + flow.tenant();
-      names.add("concurrency." + target);
-      names.add("weight." + target);
-      names.add("paused." + target);
+      add(
+          Target.ofTenant(queue.name(), flow.tenant()),
+          Setting.CONCURRENCY,
+          Setting.WEIGHT,
+          Setting.PAUSED);
     }
   }
 
   private void addRates(QueuePlan queue) {
-    String prefix = "throttle." + queue.name() + "/";
-    names.add(prefix + TenantSettings.EACH_TENANT);
-    queue.flows().forEach(flow -> names.add(prefix + flow.tenant()));
+    add(Target.ofQueue(queue.name()), Setting.PER_TENANT_RATE);
+    queue.flows().forEach(flow -> add(Target.ofTenant(queue.name(), flow.tenant()), Setting.RATE));
   }
 
-  private static String fairBy(String queue) {
-    return "queue." + queue + ".fair_by";
+  private void add(Target target, Setting... ofTarget) {
+    Stream.of(ofTarget).forEach(setting -> settings.add(new SettingOf(target, setting)));
   }
 
   /** Changes settings until faults end. */
@@ -79,7 +89,7 @@ final class TenantSettingAdministrator {
   }
 
   private void changeLater() {
-    if (!names.isEmpty()) {
+    if (!settings.isEmpty()) {
       world.afterMicros(chance().between(1, CHANGE_MICROS_MAX), this::changeNext);
     }
   }
@@ -87,60 +97,75 @@ final class TenantSettingAdministrator {
   /** Removes all settings, so that all queues drain. */
   void calmDown() {
     declarer.calmDown();
-    names.forEach(this::calmDown);
+    settings.forEach(this::calmDown);
   }
 
   /** Removes all settings again, since an earlier forwarded call may have taken effect. */
   void calmDownAgain() {
     calm.clear();
+    withoutQueue.clear();
     calmDown();
   }
 
-  boolean isCalm() {
-    return calm.size() == names.size() && declarer.isCalm();
+  /** Removes the overrides of queues that exist again, and returns whether no settings apply. */
+  boolean drain(List<QueueSummary> queues) {
+    Set<String> names = queues.stream().map(QueueSummary::name).collect(Collectors.toSet());
+    for (SettingOf each : settings) {
+      if (names.contains(each.target().queue()) && withoutQueue.remove(each)) {
+        calmDown(each);
+      }
+    }
+    return settings.stream().allMatch(this::isCalm) && declarer.isCalm();
   }
 
-  private void calmDown(String name) {
-    if (!calm.contains(name)) {
-      set(
-          name,
-          "",
+  private boolean isCalm(SettingOf setting) {
+    return calm.contains(setting) || withoutQueue.contains(setting);
+  }
+
+  private void calmDown(SettingOf setting) {
+    if (!isCalm(setting)) {
+      override(
+          setting,
+          Settings.NONE,
           answer -> {
             if (answer == AuditedAnswer.ACCEPTED) {
-              calm.add(name);
+              calm.add(setting);
+            } else if (answer == AuditedAnswer.QUEUE_NOT_FOUND) {
+              withoutQueue.add(setting);
             }
           });
-      world.afterMicros(chance().between(1, RETRY_MICROS_MAX), () -> calmDown(name));
+      world.afterMicros(chance().between(1, RETRY_MICROS_MAX), () -> calmDown(setting));
     }
   }
 
   private void changeNext() {
     if (!world.faults().areOver()) {
-      String name = chance().any(names);
-      set(name, draw(name), _ -> {});
+      SettingOf next = chance().any(settings);
+      override(next, draw(next.setting()), _ -> {});
       changeLater();
     }
   }
 
-  private String draw(String name) {
+  private Settings draw(Setting setting) {
     if (chance().percent(30)) {
-      return "";
+      return Settings.NONE;
     }
-    if (name.startsWith("queue.")) {
-      return chance().percent(80) ? "time" : "messages";
+    Setting burst = setting.burst();
+    if (burst != null) {
+      return Settings.of(setting, chance().skewed(TOKEN / 5, 20 * TOKEN))
+          .with(burst, chance().skewed(TOKEN, 9 * TOKEN));
     }
-    if (name.startsWith("throttle.")) {
-      return new RateLimit(
-              chance().skewed(TOKEN / 5, 20 * TOKEN), chance().skewed(TOKEN, 9 * TOKEN))
-          .value();
-    }
-    return name.startsWith("paused.") ? "true" : Integer.toString(chance().skewed(1, VALUE_MAX));
+    return switch (setting) {
+      case FAIR_BY -> Settings.of(setting, chance().percent(80) ? "time" : "messages");
+      case PAUSED -> Settings.of(setting, true);
+      default -> Settings.of(setting, chance().skewed(1, VALUE_MAX));
+    };
   }
 
-  private void set(String name, String value, Consumer<AuditedAnswer> onAnswer) {
+  private void override(SettingOf setting, Settings values, Consumer<AuditedAnswer> onAnswer) {
     Endpoint node = cluster.nodeToCall();
     if (node != null) {
-      gateway.setConfig(new Connection(world, node), name, value, onAnswer);
+      gateway.override(new Connection(world, node), setting, values, onAnswer);
     }
   }
 

@@ -1,5 +1,7 @@
 package dev.vez.simulation.workload;
 
+import dev.vez.domain.config.Settings;
+import dev.vez.domain.config.Target;
 import dev.vez.domain.id.QueueId;
 import dev.vez.domain.message.LeasedMessage;
 import dev.vez.domain.record.CatalogueRecord;
@@ -212,7 +214,7 @@ public final class Workload {
   }
 
   private static List<QueueSummary> withoutTemporary(List<QueueSummary> queues) {
-    return queues.stream().filter(queue -> !queue.name().startsWith(RunFacts.TEMPORARY)).toList();
+    return queues.stream().filter(queue -> !RunFacts.isTemporary(queue.name())).toList();
   }
 
   private void judge(
@@ -231,13 +233,14 @@ public final class Workload {
     boolean hasNoBatches = batches.drain(queues);
     boolean hasNoNames = namedJobs.drain(queues);
     boolean areErased = leaving.drain(queues);
+    boolean hasNoOverrides = keys.drain(queues);
     boolean quiet =
         hasNoBatches
             && hasNoNames
             && areErased
             && isQuiet.getAsBoolean()
             && rates.isCalm()
-            && keys.isCalm();
+            && hasNoOverrides;
     if (quiet && scenario.isRouted() && !hasCalmedAgain) {
       hasCalmedAgain = true;
       rates.calmDownAgain();
@@ -255,18 +258,27 @@ public final class Workload {
             + (inStep ? "" : cluster.whole().describe());
     if (filled.isEmpty() && quiet && inStep && !drained) {
       List<String> names = queues.stream().map(QueueSummary::name).toList();
-      gateway.listConfig(connection, entries -> finish(names, index, entries, isQuiet));
+      gateway.listConfig(
+          connection,
+          entries ->
+              gateway.listOverrides(
+                  connection, overrides -> finish(names, index, entries, overrides, isQuiet)));
     }
   }
 
   private void finish(
-      List<String> queues, long index, List<ConfigEntry> config, BooleanSupplier isQuiet) {
+      List<String> queues,
+      long index,
+      List<ConfigEntry> config,
+      Map<Target, Settings> overrides,
+      BooleanSupplier isQuiet) {
     // Messages that were on their way may have arrived in the meantime.
     if (!drained && isQuiet.getAsBoolean() && cluster.hasApplied(index)) {
       drained = true;
       Map<String, String> shown = new TreeMap<>();
       config.forEach(entry -> shown.put(entry.key(), entry.value()));
       world.happened(new Event.ConfigListed(shown));
+      world.happened(new Event.OverridesListed(overrides));
       world.happened(new Event.Drained(queues));
       batches.finish();
     }

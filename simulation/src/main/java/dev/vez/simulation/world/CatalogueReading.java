@@ -68,8 +68,7 @@ final class CatalogueReading {
    */
   private static boolean isForOtherGroup(Command command, List<Mutation> mutations) {
     return command instanceof ChangeSettings(var change, _)
-        && (change.target().queue().startsWith(RunFacts.TEMPORARY)
-            || change.target().key().equals(RunFacts.ANCHOR))
+        && RunFacts.isTemporary(change.target().queue())
         && !leavesSettings(change.target(), mutations);
   }
 
@@ -105,7 +104,7 @@ final class CatalogueReading {
           QueueId id = queues.remove(name);
           if (id != null) {
             layers.deleted(name);
-            settings.withTenants(name).forEach(each -> settings.put(each.afterDeletion(false)));
+            settings.withTenants(name).forEach(each -> settings.put(each.afterDeletion()));
             changes.add(new CatalogueChange.DeleteQueue(id));
           }
         }

@@ -102,7 +102,7 @@ public record Endpoint(World world, SimulatedNode host, Route route) {
                 (node, group) -> local(type, service, node, group),
                 (method, arguments) ->
                     switch (method.getName()) {
-                      case "setConfig" -> new Route.ToConfigKey((String) arguments[0]);
+                      case "setConfig" -> Route.ofConfigKey((String) arguments[0]);
                       case "listQueues", "listConfig" -> wholeGroup();
                       default -> route;
                     });

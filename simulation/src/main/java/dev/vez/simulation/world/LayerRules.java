@@ -72,11 +72,7 @@ final class LayerRules {
     expected.replaceAll(
         (target, layers) ->
             target.queue().equals(queue)
-                ? new Layers(
-                    Settings.NONE,
-                    layers
-                        .overridden()
-                        .only(each -> each.configKey(target) != null || each.requiresGlobalAdmin()))
+                ? new Layers(Settings.NONE, layers.overridden().only(Setting::requiresGlobalAdmin))
                 : layers);
   }
 

@@ -49,14 +49,16 @@ final class DefinitionsIT {
     String declared = "--tenant-concurrency 9 --shared-limits llm:tokens,a:* --keep-order";
     first.vez("queue create orders " + declared);
     first.vez("queue set orders --dead-letter-queue q39 --tags a.b=c=d,rate=");
-    first.vez("config set concurrency.orders/* 8");
-    first.vez("config set concurrency.future/* 2");
+    first.vez("queue set orders --tenant-concurrency 8");
+    first.vez("config set throttle.api/v1 2,4");
+    first.vez("limit set orders/acme --rate 3/s");
+    first.vez("config set plan gold");
     done(first, "queue", "set", "orders", "--on-failure", "");
     first.vez("tenant set orders acme/eu.1 --weight 5 --rate 500/m");
     first.vez("tenant pause orders.eu:1.dlq acme");
     first.vez("limit set llm:tokens --rate 1/d --burst 20000000");
     first.vez("auth create --name acme --tenant acme --perm produce:orders");
-    first.vez("config set queue.orders.max_attempts 3");
+    first.vez("queue set orders --max-attempts 3");
     done(first, "config", "set", "greeting", "a \"b\" = \\");
     first.vez(billing);
     first.vez("auth create --name boss --superadmin");
@@ -67,8 +69,7 @@ final class DefinitionsIT {
         .contains("\non_enqueue = '''\n" + SCRIPT + "'''\n")
         .contains("\n[queues.orders.override]\nmax_attempts = 3\n", "per_tenant.concurrency = 9\n")
         .contains("dead_letter_queue = \"q39\"\n", "tags.\"a.b\" = \"c=d\"\ntags.rate = \"\"\n")
-        .doesNotContain(
-            "vez_", Broker.ROOT_KEY, "boss", "q39.dlq", "concurrency.orders", "fair_by");
+        .doesNotContain("vez_", Broker.ROOT_KEY, "boss", "q39.dlq", "throttle.", "fair_by");
     assertThat(first.vez("export --output json"))
         .startsWith("{\n  \"format_version\" : 1,\n  \"limits\" : {\n")
         .endsWith("}\n");
@@ -87,7 +88,7 @@ final class DefinitionsIT {
                 + "Note: there is no such API key yet; create it: vez auth create --name \"billing\""
                 + " --perm \"produce:orders.*\" --perm \"consume:invoices\"\n");
     assertThat(done(second, "import", file, "--dry-run", "--output", "json").lines())
-        .contains("{\"setting\":\"config.concurrency.future/*\",\"before\":\"\",\"after\":\"2\"}");
+        .contains("{\"setting\":\"config.plan\",\"before\":\"\",\"after\":\"gold\"}");
     assertThat(second.invoke("import", file).err()).contains("add --yes");
     assertThat(second.vez("export")).isEqualTo(empty);
 
@@ -95,6 +96,7 @@ final class DefinitionsIT {
     second.vez("auth create --name acme --tenant acme");
     done(second, "import", file, "--yes");
     assertThat(second.vez("export")).isEqualTo(exported);
+    assertThat(second.vez("config list")).contains("throttle.api/v1", "throttle.orders/acme");
     assertThat(done(second, "import", file)).startsWith("The broker already matches");
   }
 
@@ -212,12 +214,11 @@ final class DefinitionsIT {
   void shouldNameTheSettingThatTheBrokerRejects() throws IOException {
     Path file =
         Files.writeString(
-            folder.resolve("vez.toml"),
-            "format_version = 1\nconfig = { 'concurrency.a/*' = 'x' }\n");
+            folder.resolve("vez.toml"), "format_version = 1\nconfig = { 'throttle.a' = 'x' }\n");
     Broker broker = start();
     assertThat(broker.invoke("import", file, "--yes").err())
-        .startsWith("Error: config.concurrency.a/*: ")
-        .contains("whole number from 0 to 1000000");
+        .startsWith("Error: config.throttle.a: ")
+        .contains("two decimal numbers from 0 to 1000000000");
   }
 
   @Test
@@ -235,7 +236,7 @@ final class DefinitionsIT {
             syntax = { on_enqueue = "function (" }
             old = { override.on_failure = "x = 1" }
             [config]
-            "concurrency.a/*" = "x"
+            "throttle.a" = "x"
             [api_keys]
             billing.permissions = ["produce:orders*"]
             unbound = { tenant = "acme", permissions = [] }
@@ -252,7 +253,7 @@ final class DefinitionsIT {
     assertThat(run.err().lines().map(line -> line.split(": ", 2)[0]))
         .containsExactly(
             "Error",
-            "config.concurrency.a/*",
+            "config.throttle.a",
             "queues.\"bad name\"",
             "queues.burst",
             "queues.old",

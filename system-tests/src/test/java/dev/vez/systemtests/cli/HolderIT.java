@@ -36,7 +36,7 @@ final class HolderIT {
     try (TestClient worker = TestClient.of(broker.address(), broker.options().withApiKey(key))) {
       join(root.createQueue(new NewQueue("jobs", SCRIPT, "", Duration.ofMinutes(1))));
       join(root.createQueue(NewQueue.named("other")));
-      join(root.setConfig("concurrency.jobs/acme", "1"));
+      broker.vez("tenant set jobs acme --concurrency 1");
       join(root.enqueue("jobs", Map.of("tenant", "acme"), ByteString.copyFromUtf8("stuck")));
       join(root.enqueue("jobs", Map.of("tenant", "acme"), ByteString.copyFromUtf8("next")));
       CountDownLatch started = new CountDownLatch(1);

@@ -261,7 +261,7 @@ final class ClientFailuresIT {
   @EnumSource
   void shouldFailOnlyTheJobWhateverItsHandlerThrows(Language language) throws Exception {
     String queue = createQueue(LONG_LEASE);
-    join(client.setConfig("queue." + queue + ".max_attempts", "1"));
+    join(client.override(queue, dev.vez.protos.vez.v1.Settings.newBuilder().setMaxAttempts(1)));
     List<String> failures = List.of("invalid_text", "huge_text", "no_text", "fatal");
     try (ClientDriver driver = start(language, Map.of())) {
       failures.forEach(each -> publish(driver, queue, Map.of("fails_with", each)));

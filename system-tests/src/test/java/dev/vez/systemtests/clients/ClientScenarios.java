@@ -8,6 +8,7 @@ import com.google.protobuf.Struct;
 import dev.vez.client.BrokerAddress;
 import dev.vez.client.Job;
 import dev.vez.protos.fila.v1.CreateApiKeyResponse;
+import dev.vez.protos.vez.v1.Settings;
 import dev.vez.systemtests.harness.ApiKeys;
 import dev.vez.systemtests.harness.Attempts;
 import dev.vez.systemtests.harness.Broker;
@@ -99,7 +100,7 @@ abstract class ClientScenarios {
   @EnumSource
   void shouldMoveAPoisonMessageToTheDeadLetters(Language language) throws Exception {
     String queue = createQueue(language, "poison");
-    join(root.setConfig("queue." + queue + ".max_attempts", "2"));
+    join(root.override(queue, Settings.newBuilder().setMaxAttempts(2)));
     ClientDriver driver = driver(language);
     driver.consume(queue, 1);
 

@@ -15,6 +15,7 @@ import dev.vez.client.RetryAfter;
 import dev.vez.client.VezException;
 import dev.vez.ports.runtime.Conditions;
 import dev.vez.protos.fila.v1.GetStatsResponse;
+import dev.vez.protos.vez.v1.Settings;
 import dev.vez.systemtests.harness.Broker;
 import dev.vez.systemtests.harness.Folders;
 import dev.vez.systemtests.harness.LoggedErrors;
@@ -63,7 +64,7 @@ class JavaClientPropertiesIT {
     broker = Broker.at(Files.createTempDirectory("vez")).start();
     client = broker.client();
     client.createQueue(NewQueue.named(QUEUE)).toCompletableFuture().join();
-    client.setConfig("queue." + QUEUE + ".max_attempts", "1").toCompletableFuture().join();
+    client.override(QUEUE, Settings.newBuilder().setMaxAttempts(1)).toCompletableFuture().join();
     producer = client.producer();
     worker =
         client.subscribe(

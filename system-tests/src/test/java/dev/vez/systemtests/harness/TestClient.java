@@ -25,6 +25,10 @@ import dev.vez.protos.fila.v1.ListQueuesRequest;
 import dev.vez.protos.fila.v1.ListQueuesResponse;
 import dev.vez.protos.fila.v1.NackRequest;
 import dev.vez.protos.fila.v1.SetConfigRequest;
+import dev.vez.protos.vez.v1.OverrideRequest;
+import dev.vez.protos.vez.v1.Settings;
+import dev.vez.protos.vez.v1.Target;
+import dev.vez.protos.vez.v1.VezAdminGrpc;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.MethodDescriptor;
@@ -167,6 +171,16 @@ public final class TestClient implements AutoCloseable {
     return execute(
         FilaAdminGrpc.getSetConfigMethod(),
         SetConfigRequest.newBuilder().setKey(key).setValue(value).build());
+  }
+
+  /** Overrides settings of a queue. */
+  public CompletionStage<Void> override(String queue, Settings.Builder settings) {
+    return execute(
+        VezAdminGrpc.getOverrideMethod(),
+        OverrideRequest.newBuilder()
+            .setTarget(Target.newBuilder().setQueue(queue))
+            .setSettings(settings)
+            .build());
   }
 
   public CompletionStage<String> enqueue(

@@ -101,9 +101,9 @@ final class ConsoleIT {
         .createQueue(new NewQueue("jobs", SCRIPT, "", Duration.ofSeconds(30)))
         .toCompletableFuture()
         .join();
-    set("concurrency.jobs/acme", "3");
-    set("throttle.llm", "0.5,1");
-    set("queue.jobs.max_attempts", "1");
+    broker.vez("tenant set jobs acme --concurrency 3");
+    broker.vez("limit set llm --rate 0.5/s --burst 1");
+    broker.vez("queue set jobs --max-attempts 1");
     send(client, "acme", 1_200);
     send(client, "hooli", 300);
     TENANTS.forEach(tenant -> send(client, tenant, 5));
@@ -158,10 +158,6 @@ final class ConsoleIT {
     for (int i = 0; i < count; i++) {
       client.enqueue("jobs", headers, ByteString.copyFromUtf8("{\"report\": " + i + "}"));
     }
-  }
-
-  private void set(String key, String value) throws IOException, InterruptedException {
-    api.call("vez.v1.VezAdmin/SetConfig", "{'key': '%s', 'value': '%s'}".formatted(key, value));
   }
 
   /** Adds queues for the overview, and waits until the charts, which show 3 minutes, are full. */

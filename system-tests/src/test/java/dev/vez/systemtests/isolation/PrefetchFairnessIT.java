@@ -11,6 +11,7 @@ import dev.vez.client.Consumer;
 import dev.vez.client.Message;
 import dev.vez.client.Producer;
 import dev.vez.ports.runtime.Conditions;
+import dev.vez.protos.vez.v1.Settings;
 import dev.vez.systemtests.harness.Broker;
 import dev.vez.systemtests.harness.Brokers;
 import dev.vez.systemtests.harness.Elapse;
@@ -93,7 +94,7 @@ class PrefetchFairnessIT {
   @Test
   void shouldServeAQuietTenantOfWorkersThatGrantNoCredit() throws Exception {
     fill();
-    join(client.setConfig("queue." + queue + ".max_per_consumer", "1"));
+    join(client.override(queue, Settings.newBuilder().setMaxPerConsumer(1)));
     HeldJobs jobs = new HeldJobs();
     try (Consumer _ =
         client.consume(

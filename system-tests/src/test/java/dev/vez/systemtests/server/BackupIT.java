@@ -81,7 +81,7 @@ final class BackupIT {
     TestClient client = old.client();
     join(client.createQueue(NewQueue.named("jobs")));
     join(client.createQueue(NewQueue.named("reminders")));
-    join(client.setConfig("concurrency.jobs/*", "7"));
+    old.vez("queue set jobs --tenant-concurrency 7");
     assertOverrideSurvivesADeployment(client);
     schedule(client, "tomorrow", Duration.ofDays(1));
     schedule(client, "soon", Duration.ofSeconds(2));
@@ -113,8 +113,7 @@ final class BackupIT {
   private void checkRestored(Broker broker) throws IOException {
     TestClient client = broker.client();
     assertThat(join(client.listQueues()).getQueuesList()).hasSize(4);
-    assertThat(broker.invoke("config", "get", "concurrency.jobs/*"))
-        .isEqualTo(new Invocation(0, "concurrency.jobs/*: 7\n", ""));
+    assertThat(broker.vez("queue show jobs")).containsPattern("tenant-concurrency +7 ");
     assertOverrideSurvivesADeployment(client);
     // Also the message on which somebody was working, in its place.
     assertThat(Jobs.consume(client, 70)).isEqualTo(Jobs.numbers(30, 70));

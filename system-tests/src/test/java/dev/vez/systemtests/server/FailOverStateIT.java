@@ -17,6 +17,7 @@ import dev.vez.protos.fila.v1.QueueInfo;
 import dev.vez.protos.vez.v1.Delivery;
 import dev.vez.protos.vez.v1.ReceiveRequest;
 import dev.vez.protos.vez.v1.RedriveRequest;
+import dev.vez.protos.vez.v1.Settings;
 import dev.vez.protos.vez.v1.VezAdminGrpc;
 import dev.vez.protos.vez.v1.VezServiceGrpc;
 import dev.vez.systemtests.harness.Broker;
@@ -180,7 +181,7 @@ final class FailOverStateIT {
   // Dead letters
 
   private static void loseMessagesAndRedriveOne(TestClient client) {
-    join(client.setConfig("queue.letters.max_attempts", "2"));
+    join(client.override("letters", Settings.newBuilder().setMaxAttempts(2)));
     for (String name : List.of("poison", "redriven", "worn")) {
       send(client, "letters", name, Map.of("tenant", name));
     }

@@ -264,12 +264,8 @@ final class MethodPermissionsIT {
             Needs.GLOBAL_ADMIN,
             GetConfigRequest.newBuilder().setKey("shared.name").build()),
         row(
-            FilaAdminGrpc.getGetConfigMethod(),
-            Needs.VIEW,
-            GetConfigRequest.newBuilder().setKey("weight.orders.fila/acme").build()),
-        row(
             FilaAdminGrpc.getListConfigMethod(),
-            Needs.ANY_VIEWER,
+            Needs.GLOBAL_ADMIN,
             ListConfigRequest.getDefaultInstance()),
         row(
             FilaAdminGrpc.getGetStatsMethod(),
@@ -531,7 +527,7 @@ final class MethodPermissionsIT {
             dev.vez.protos.vez.v1.GetConfigRequest.newBuilder().setKey("shared.name").build()),
         row(
             VezAdminGrpc.getListConfigMethod(),
-            Needs.ANY_VIEWER,
+            Needs.GLOBAL_ADMIN,
             dev.vez.protos.vez.v1.ListConfigRequest.getDefaultInstance()),
         row(
             VezAdminGrpc.getCreateApiKeyMethod(),

@@ -9,6 +9,7 @@ import dev.vez.protos.fila.v1.AckRequest;
 import dev.vez.protos.fila.v1.ConsumeRequest;
 import dev.vez.protos.fila.v1.ConsumeResponse;
 import dev.vez.protos.fila.v1.FilaServiceGrpc;
+import dev.vez.protos.vez.v1.Settings;
 import dev.vez.systemtests.harness.Broker;
 import dev.vez.systemtests.harness.Brokers;
 import dev.vez.systemtests.harness.NewQueue;
@@ -140,7 +141,7 @@ class PoisonMessageIT {
   private void fill(String queue, Duration visibility) throws IOException {
     client.createQueue(new NewQueue(queue, "", "", visibility)).toCompletableFuture().join();
     client
-        .setConfig("queue." + queue + ".max_attempts", String.valueOf(ATTEMPTS_MAX))
+        .override(queue, Settings.newBuilder().setMaxAttempts(ATTEMPTS_MAX))
         .toCompletableFuture()
         .join();
     try (Producer producer = client.producer()) {

@@ -14,6 +14,7 @@ import dev.vez.protos.vez.v1.ExplainResponse;
 import dev.vez.protos.vez.v1.TenantStatus;
 import dev.vez.protos.vez.v1.VezAdminGrpc;
 import dev.vez.protos.vez.v1.WaitReason;
+import dev.vez.systemtests.harness.Broker;
 import dev.vez.systemtests.harness.Brokers;
 import dev.vez.systemtests.harness.NewQueue;
 import dev.vez.systemtests.harness.TestClient;
@@ -41,11 +42,13 @@ class TenantConcurrencyIT {
 
   @RegisterExtension static final Brokers brokers = new Brokers();
 
+  private static Broker broker;
   private static TestClient client;
 
   @BeforeAll
   static void start() {
-    client = brokers.start().client();
+    broker = brokers.start();
+    client = broker.client();
   }
 
   /**
@@ -55,7 +58,7 @@ class TenantConcurrencyIT {
   @Test
   void shouldKeepWorkersFreeForOtherTenants() throws Exception {
     createQueue("jobs");
-    set("concurrency.jobs/*", "8");
+    broker.vez("queue set jobs --tenant-concurrency 8");
     send("jobs", "big", 100);
     Semaphore bigStarted = new Semaphore(0);
     CountDownLatch smallServed = new CountDownLatch(1);
@@ -109,7 +112,7 @@ class TenantConcurrencyIT {
   @Test
   void shouldPauseATenantAndContinueAfterwards() throws Exception {
     createQueue("paused");
-    set("paused.paused/a", "true");
+    broker.vez("tenant pause paused a");
     send("paused", "a", 1);
     send("paused", "b", 1);
     Semaphore served = new Semaphore(0);
@@ -118,7 +121,7 @@ class TenantConcurrencyIT {
       assertThat(explain("paused", "a").getTenantsList())
           .extracting(TenantStatus::getReason)
           .containsExactly(WaitReason.WAIT_REASON_TENANT_PAUSED);
-      set("paused.paused/a", "");
+      broker.vez("tenant resume paused a");
       assertThat(served.tryAcquire(60, TimeUnit.SECONDS)).isTrue();
     }
   }
@@ -126,7 +129,7 @@ class TenantConcurrencyIT {
   @Test
   void shouldRejectOnlyMessagesOfTheTenantWhoseBacklogIsFull() {
     createQueue("full");
-    set("backlog.full/*", "2");
+    broker.vez("queue set full --tenant-backlog 2");
     try (Producer producer = client.producer()) {
       var first = producer.send(Message.of("full", "").headers(Map.of("tenant", "a")));
       var second = producer.send(Message.of("full", "").headers(Map.of("tenant", "a")));
@@ -151,8 +154,8 @@ class TenantConcurrencyIT {
         "function on_enqueue(msg) return { fairness_key = msg.headers.tenant,"
             + " throttle_keys = { 'llm', ['llm:tokens'] = 100 } } end";
     join(client.createQueue(new NewQueue("prompts", script, "", Duration.ofSeconds(60))));
-    set("concurrency.llm", "2");
-    set("throttle.llm:tokens", "0,300");
+    broker.vez("limit set llm --concurrency 2");
+    broker.vez("limit set llm:tokens --rate 0/s --burst 300");
     send("prompts", "a", 10);
     send("prompts", "b", 10);
     AtomicInteger calls = new AtomicInteger();
@@ -176,10 +179,6 @@ class TenantConcurrencyIT {
 
   private void createQueue(String name) {
     join(client.createQueue(new NewQueue(name, SCRIPT, "", Duration.ofSeconds(60))));
-  }
-
-  private void set(String tenant, String value) {
-    join(client.setConfig(tenant, value));
   }
 
   private void send(String queue, String tenant, int count) {

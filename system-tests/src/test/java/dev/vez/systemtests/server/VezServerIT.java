@@ -167,15 +167,8 @@ final class VezServerIT {
 
   @ParameterizedTest
   @CsvSource({
-    "queue.orders.max_atempts, 3, queue.orders.max_attempts",
-    "queues.orders.max_attempts, 3, queue.orders.max_attempts",
-    "queue.max_attempts, 3, queue.NAME.max_attempts",
-    "queue.orders.fair-by, time, queue.orders.fair_by",
-    "concurency.orders/acme, 3, concurrency.orders/acme",
-    "Concurrency.llm, 3, concurrency.llm",
-    "wieght.orders/acme, 3, weight.orders/acme",
     "throtle.provider:slow, '10,20', throttle.provider:slow",
-    "pause.orders, true, paused.orders",
+    "upgrade.hodl, true, upgrade.hold",
     "idempotancy.window_ms, 5000, idempotency.window_ms",
   })
   void shouldRejectMisspeltSettings(String key, String value, String meant) {
@@ -194,7 +187,7 @@ final class VezServerIT {
     "queue.orders.tier, gold, only scripts can read it",
     "weight.gold, 3, only scripts can read it",
     "queue.max_running, 3, only scripts can read it",
-    "concurrency.orders/acme, 3, ''",
+    "throttle.api/v1, '10,20', ''",
     "throttle.provider:slow, '10,20', ''",
     "idempotency.window_ms, 10000, ''",
   })
@@ -204,6 +197,62 @@ final class VezServerIT {
     assertThat(set.code()).isZero();
     assertThat(set.out()).isEqualTo("Set \"" + key + "\" = \"" + value + "\"\n");
     assertThat(set.err()).contains(note).hasLineCount(note.isEmpty() ? 0 : 1);
+  }
+
+  @Test
+  void shouldNameACommandThatWorksForEachKeyOfASetting() {
+    broker.vez("queue create orders");
+    String before = broker.vez("export");
+    for (String entry :
+        List.of(
+            "queue.orders.max_attempts 3",
+            "queue.orders.max_retry_delay_ms 1500",
+            "queue.orders.fair_by time",
+            "queue.orders.max_per_consumer 2",
+            "paused.orders true",
+            "paused.orders/acme true",
+            "concurrency.orders/* 2",
+            "concurrency.orders/acme 2",
+            "concurrency.llm 2",
+            "backlog.orders/* 9",
+            "backlog.orders/acme 9",
+            "weight.orders/acme 2",
+            "throttle.orders/* .5,1e1",
+            "throttle.orders/acme 1,1")) {
+      String[] parts = entry.split(" ", -1);
+      for (String command : suggestedCommands(parts[0], parts[1])) {
+        String previous = broker.vez("export");
+        broker.vez(command);
+        assertThat(broker.vez("export")).as(command).isNotEqualTo(previous);
+      }
+      suggestedCommands(parts[0], "").forEach(broker::vez);
+      assertThat(broker.vez("export")).as(entry).isEqualTo(before);
+    }
+  }
+
+  @Test
+  void shouldTakeAThrottleKeyWithASlashForASharedLimit() {
+    broker.vez("queue create orders");
+    assertThat(suggestedCommands("throttle.orders/acme", "1,2"))
+        .containsExactly(
+            "tenant set orders acme --rate 1/s --burst 2",
+            "limit set orders/acme --rate 1/s --burst 2");
+
+    join(client.setConfig("throttle.orders/acme", "1, 2"));
+
+    assertThat(broker.vez("config get throttle.orders/acme")).endsWith(": 1, 2\n");
+    assertThat(broker.vez("limit list")).contains("orders/acme");
+    assertThat(broker.vez("tenant list orders")).doesNotContain("acme");
+  }
+
+  private List<String> suggestedCommands(String key, String value) {
+    Invocation set = broker.invoke("config", "set", key, value);
+    assertThat(set.code()).as(key).isOne();
+    assertThat(set.err()).contains("use: vez ");
+    return set.err()
+        .lines()
+        .flatMap(line -> Stream.of(line.split("use: vez ", -1)).skip(1))
+        .toList();
   }
 
   /** Without its dead-letter queue, a queue keeps messages that always fail. */

@@ -16,6 +16,7 @@ import dev.vez.protos.fila.v1.ConsumeResponse;
 import dev.vez.protos.fila.v1.FilaServiceGrpc;
 import dev.vez.protos.vez.v1.Delivery;
 import dev.vez.protos.vez.v1.ReceiveRequest;
+import dev.vez.protos.vez.v1.Settings;
 import dev.vez.protos.vez.v1.SettleRequest;
 import dev.vez.protos.vez.v1.VezServiceGrpc;
 import dev.vez.systemtests.harness.Broker;
@@ -244,7 +245,7 @@ class WorkerLeaseIT {
 
   private void createQueue(int maxAttempts) {
     var _ = join(client.createQueue(NewQueue.named(queue).withVisibilityTimeout(LEASE)));
-    join(client.setConfig("queue." + queue + ".max_attempts", Integer.toString(maxAttempts)));
+    join(client.override(queue, Settings.newBuilder().setMaxAttempts(maxAttempts)));
   }
 
   private void send(int messages) {

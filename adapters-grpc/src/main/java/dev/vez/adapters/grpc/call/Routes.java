@@ -21,7 +21,7 @@ public final class Routes {
 
   /** To the owner of the configuration key in a field. */
   public static <Q> Function<Q, Route> byKey(Function<Q, String> field) {
-    return field.andThen(Route.ToConfigKey::new);
+    return field.andThen(Route::ofConfigKey);
   }
 
   /** To the group that a field names; to {@code default} if the field is empty. */

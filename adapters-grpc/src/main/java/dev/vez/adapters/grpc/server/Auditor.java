@@ -148,7 +148,7 @@ final class Auditor implements ServerInterceptor {
   private record SettingChange(String key, CompletionStage<Result<String>> before, String value) {
 
     /** Values of the broker's own settings. Other values are for scripts, and may be secret. */
-    private static final Pattern OF_BROKER = Pattern.compile("[0-9., ]+|true|false|messages|time");
+    private static final Pattern OF_BROKER = Pattern.compile("[0-9., ]+|true|false");
 
     /** Returns the key, the old value if it is known by now, and the new value. */
     String text() {

@@ -36,7 +36,7 @@ public record BrokerApi(
 
   /** Reads a configuration entry from this node's replica of its group; rejected without one. */
   CompletionStage<Result<String>> localConfig(Caller caller, String key) {
-    return Optional.ofNullable(relay.router().groupOf(new Route.ToConfigKey(key)))
+    return Optional.ofNullable(relay.router().groupOf(Route.ofConfigKey(key)))
         .flatMap(useCases::of)
         .map(group -> group.config(caller).getConfig(key))
         .orElseGet(() -> Result.completed(new Rejection.LeaderUnknown()));
