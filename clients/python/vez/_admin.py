@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import re
 from functools import partial
-from typing import TYPE_CHECKING, Any, Callable, Generic, TypeVar
+from typing import Any, Callable, Generic, TypeVar
 
 from google.protobuf.descriptor_pb2 import MethodOptions
 
@@ -12,10 +12,10 @@ from . import _errors
 from ._errors import VezError
 from ._proto import admin_pb2, settings_pb2
 
-if TYPE_CHECKING:
-    from ._client import Client
-
 _Result = TypeVar("_Result")
+
+# Makes a unary call. Takes the method, the request, the type of the response, and a test for errors to retry.
+_Invoke = Callable[[str, Any, Any, Callable[[VezError], bool]], Any]
 
 _TYPES = {**vars(settings_pb2), **vars(admin_pb2)}
 _METHODS = {
@@ -34,8 +34,8 @@ class Admin(Generic[_Result]):
     is never executed twice: after a broken connection, it raises VezError with the reason ``OUTCOME_UNKNOWN``.
     """
 
-    def __init__(self, client: Client, run: Callable[[Callable[[], Any]], _Result]) -> None:
-        self._client, self._run = client, run
+    def __init__(self, invoke: _Invoke, run: Callable[[Callable[[], Any]], _Result]) -> None:
+        self._invoke, self._run = invoke, run
 
     def __dir__(self) -> list[str]:
         return [*super().__dir__(), *_METHODS]
@@ -58,7 +58,7 @@ class Admin(Generic[_Result]):
         should_repeat = _errors.is_transient if is_read else _was_not_executed
         response = _TYPES[method.output_type.name]
         try:
-            return self._client._call(f"VezAdmin/{method.name}", request, response, should_repeat)
+            return self._invoke(f"VezAdmin/{method.name}", request, response, should_repeat)
         except VezError as error:
             if error.is_retryable and not should_repeat(error):
                 raise VezError(error.code, f"outcome unknown: {error}", _errors.OUTCOME_UNKNOWN) from None

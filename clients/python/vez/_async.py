@@ -133,7 +133,7 @@ class AsyncClient:
     @property
     def admin(self) -> Admin[Awaitable[Any]]:
         """The calls that manage jobs. Await each of them. See `Client.admin`."""
-        return Admin(self._client, _in_daemon_thread)
+        return Admin(self._client._call, _in_daemon_thread)
 
     def consume(
         self, queue: str, handler: Callable[[Job], Awaitable[object]], *, concurrency: int = 1

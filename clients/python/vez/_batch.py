@@ -6,21 +6,22 @@ import asyncio
 import contextvars
 import logging
 import threading
-from collections.abc import Awaitable
+from collections.abc import Awaitable, Sequence
 from concurrent.futures import Future, ThreadPoolExecutor
 from datetime import timedelta
-from typing import TYPE_CHECKING
+from typing import Callable
 
-from . import _message, _process
+from . import _errors, _message, _process
 from ._errors import VezError
 from ._members import Members
-from ._message import Message, Published
+from ._message import Headers, Message, Published
 from ._proto import service_pb2
-
-if TYPE_CHECKING:
-    from ._client import Client
+from ._publisher import Publisher
 
 _LOG = logging.getLogger("vez")
+
+# Publishes messages with the client's headers, in a span.
+_Send = Callable[[list[tuple[str, service_pb2.NewMessage]]], Sequence[Future[Published]]]
 
 
 class Batch:
@@ -31,11 +32,13 @@ class Batch:
 
     _is_unused = False  # Also if the constructor fails.
 
-    def __init__(self, client: Client, follow_up: Message, timeout: float | timedelta) -> None:
+    def __init__(
+        self, publisher: Publisher, send: _Send, headers: Headers | None, follow_up: Message, timeout: float | timedelta
+    ) -> None:
         self._queue, self._follow_up = _message.encode(follow_up)
         _message.make_follow_up(self._follow_up, follow_up, timeout)
-        self._client = client
-        self._members = Members(client._publisher)
+        self._publisher, self._send, self._headers = publisher, send, headers
+        self._members = Members(publisher)
         self._published: Published | None = None
         self._lock = threading.Lock()
         self._is_open = False  # Guarded by the lock.
@@ -59,15 +62,15 @@ class Batch:
 
         If a member is not accepted, a later call or the end of the block raises its VezError.
         """
-        if (room := self._add(message)) and not self._client._publisher.is_in_callback:
+        if (room := self._add(message)) and not self._publisher.is_in_callback:
             room.result()
 
     def __enter__(self) -> Batch:
         self._is_unused = False
-        self._client._before_waiting()
+        self._publisher.check_may_wait()
         if self._published:
             raise RuntimeError("This batch has already been used. Call batch() again.")
-        opened = self._published = self._client._send([(self._queue, self._follow_up)])[0].result()
+        opened = self._published = self._send([(self._queue, self._follow_up)])[0].result()
         self._reference = service_pb2.BatchRef(queue=self._queue, unique_key=opened.unique_key, message_id=opened.id)
         self._is_open = True
         return self
@@ -89,7 +92,7 @@ class Batch:
     def _add(self, message: Message) -> Future[None] | None:
         _process.reject_fork()
         queue, member = _message.encode(message)
-        _message.add_headers(member, self._client._headers)
+        _message.add_headers(member, self._headers)
         with self._lock:
             if not self._is_open:
                 raise RuntimeError("The batch is not open. Publish its members inside its 'with' block.")
@@ -106,7 +109,13 @@ class Batch:
 
     def _close(self, *, cancel: bool) -> None:
         request = service_pb2.CloseBatchRequest(batch=self._reference, tenant=self._follow_up.tenant, cancel=cancel)
-        self._client._call("VezService/CloseBatch", request, service_pb2.CloseBatchResponse)
+        self._publisher.nodes.call(
+            "VezService/CloseBatch",
+            request,
+            service_pb2.CloseBatchResponse,
+            self._publisher.timeout,
+            _errors.is_transient,
+        )
 
 
 class AsyncBatch:

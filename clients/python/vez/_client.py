@@ -191,7 +191,7 @@ class Client:
         Raises VezError if the message was not accepted, or if its outcome is unknown (reason ``OUTCOME_UNKNOWN``). If
         its unique key is held, the error is a `UniqueKeyConflict`.
         """
-        self._before_waiting()
+        self._publisher.check_may_wait()
         return self._send([_message.encode_single(first, payload, options)])[0].result()
 
     def publish_all(self, messages: Iterable[Message]) -> list[Published]:
@@ -202,7 +202,7 @@ class Client:
         Raises the VezError of the first message that was not accepted. The others may have been accepted. To learn the
         outcome of each, or to publish more messages than fit into memory, use `send`.
         """
-        self._before_waiting()
+        self._publisher.check_may_wait()
         # Blocking would start a new timeout for each queue.
         outcomes = self._send(encode_all(messages), may_block=False)
         for each in outcomes:
@@ -248,7 +248,7 @@ class Client:
         Members that have not started are dropped. A member that meets a full backlog waits up to the client's timeout.
         If the batch times out, or is cancelled or purged, the block raises VezError (reason ``BATCH_CLOSED``).
         """
-        return Batch(self, follow_up, timeout)
+        return Batch(self._publisher, self._send, self._headers, follow_up, timeout)
 
     def lookup(
         self, target: Handle | str, /, unique_key: str = "", *, tenant: str = "", wait: float | timedelta = 0
@@ -304,11 +304,11 @@ class Client:
     @property
     def admin(self) -> Admin[Any]:
         """The calls that list, retry, redrive and stop jobs, with this client's API key, timeout and failover."""
-        return Admin(self, lambda call: call())
+        return Admin(self._call, lambda call: call())
 
     def flush(self) -> None:
         """Waits until every message that was sent before this call has succeeded or failed."""
-        self._before_waiting()
+        self._publisher.check_may_wait()
         self._publisher.flush()
 
     def consume(self, queue: str, handler: Handler, *, concurrency: int = 1) -> Consumer:
@@ -421,17 +421,11 @@ class Client:
         should_repeat: Callable[[VezError], bool] = _errors.is_transient,
         wait: float = 0,
     ) -> Any:
-        _process.claim()
         return self._publisher.nodes.call(method, request, response, self._timeout + wait, should_repeat)
 
     @property
     def _is_in_handler(self) -> bool:
         return any(each._is_in_handler for each in self._consumers)
-
-    def _before_waiting(self) -> None:
-        _process.reject_fork()
-        if self._publisher.is_in_callback:
-            raise RuntimeError("A future's callback cannot wait for messages, because it would deadlock. Use send().")
 
     def _stop(self, timeout: float | None = None) -> None:
         with self._lock:
@@ -447,7 +441,7 @@ class Client:
     @contextmanager
     def _running(self) -> Iterator[None]:
         """Lets signals stop the client during a block that closes it. Then raises the error of a failed consumer."""
-        self._before_waiting()
+        self._publisher.check_may_wait()
         if self._is_in_handler:
             raise RuntimeError("A handler cannot call run(), which waits for the handler")
         if not self._consumers and not self._is_closing:

@@ -169,6 +169,7 @@ class Nodes:
         self, method: str, request: Any, response: Any, timeout: float, should_repeat: Callable[[VezError], bool]
     ) -> Any:
         """Makes a unary call, and returns an instance of `response`. Raises VezError if no node has done it in time."""
+        _process.claim()
         deadline = time.monotonic() + timeout
         backoff = Backoff()
         while True:

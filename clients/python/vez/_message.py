@@ -11,7 +11,7 @@ from collections.abc import Collection, Mapping
 from datetime import datetime, timedelta
 from typing import Any, Callable, Literal, NoReturn, Optional, TypedDict
 
-from . import _arguments, _telemetry
+from . import _arguments, _trace_headers
 from ._proto import service_pb2
 
 # The broker's limits.
@@ -231,7 +231,7 @@ def encode(message: Message) -> tuple[str, service_pb2.NewMessage]:
     if not isinstance(message, Message):
         raise _arguments.wrong_type("message", "a vez.Message(queue, payload) or come from JobType.message()", message)
     encoded = service_pb2.NewMessage(headers=message._headers, **message._fields)
-    _telemetry.inject(encoded)
+    _trace_headers.inject(encoded)
     _check_header_count(encoded)
     if message._at:
         encoded.delay_ms = _arguments.millis("at", _arguments.until("at", message._at))

@@ -155,6 +155,12 @@ class Publisher:
         """Whether a future's callback is calling. It must not wait for answers, because its thread delivers them."""
         return hasattr(self._thread, "is_own")
 
+    def check_may_wait(self) -> None:
+        """Raises RuntimeError if waiting for an answer would hang."""
+        _process.reject_fork()
+        if self.is_in_callback:
+            raise RuntimeError("A future's callback cannot wait for messages, because it would deadlock. Use send().")
+
     def send(
         self,
         queue: str,

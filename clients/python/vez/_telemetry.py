@@ -8,13 +8,12 @@ import time
 from collections.abc import Sequence
 from concurrent.futures import Future
 from contextlib import suppress
-from typing import TYPE_CHECKING, Any, Callable
+from typing import Any, Callable
 
+from . import _trace_headers
+from ._job import Job
+from ._message import Published
 from ._proto import service_pb2
-
-if TYPE_CHECKING:
-    from ._job import Job
-    from ._message import Published
 
 try:
     from opentelemetry import context, metrics, propagate, trace
@@ -47,12 +46,6 @@ def report_error(error: BaseException | None, fields: dict[str, object]) -> None
             sentry.capture_exception(error, tags={name: str(value) for name, value in fields.items() if value})
 
 
-def inject(message: service_pb2.NewMessage, parent: context.Context | None = None) -> None:
-    """Adds the trace headers, such as ``traceparent``. A schedule gets none: its runs would form one endless trace."""
-    if _IS_INSTALLED and not message.HasField("repeat"):
-        propagate.inject(message.headers, parent)
-
-
 def trace_send(
     messages: list[tuple[str, service_pb2.NewMessage]], send: Callable[[], Sequence[Future[Published]]]
 ) -> Sequence[Future[Published]]:
@@ -77,7 +70,7 @@ def trace_send(
 
     try:
         for _, message in messages:
-            inject(message, trace.set_span_in_context(span))
+            _trace_headers.inject(message, trace.set_span_in_context(span))
         outcomes = send()
     except BaseException as error:
         _end(span, error)

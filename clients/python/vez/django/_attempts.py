@@ -6,28 +6,31 @@ import inspect
 import os
 import socket
 from traceback import format_exc
-from typing import TYPE_CHECKING, Any
+from typing import Any, Callable
 
 from django.tasks import TaskResultStatus, signals
 from django.utils import timezone
 from django.utils.json import normalize_json
 
-from .. import _handler, _middleware, _telemetry
+from .. import _handler, _telemetry
+from .._handler import Handler
 from .._job import Job, Pause, Permanent, Snooze, Stopped
 from .._message import to_json
 from . import _results
 from ._results import TaskResult, to_datetime
 from ._tasks import Task, TaskContext
 
-if TYPE_CHECKING:
-    from ._backend import Backend
-
 # Leaves room for the envelope in a result of 64 KiB.
 _VALUE_BYTES_MAX = 64_000
 
 
-def run(backend: Backend, task: Task, job: Job, payload: dict[str, Any]) -> dict[str, Any]:
-    """Returns the envelope with the task's return value, or raises the task's error."""
+def run(
+    sender: type, task: Task, job: Job, payload: dict[str, Any], wrap: Callable[[Handler], Handler]
+) -> dict[str, Any]:
+    """Returns the envelope with the task's return value, or raises the task's error.
+
+    `sender` is the sender of the signals. `wrap` adds the backend's middleware and limits to the call of the task.
+    """
     envelope = _open_envelope(job)
     result = _results.create(
         task,
@@ -42,24 +45,23 @@ def run(backend: Backend, task: Task, job: Job, payload: dict[str, Any]) -> dict
         progress=job.progress,
         counts=job.counts,
     )
-    signals.task_started.send(type(backend), task_result=result)
+    signals.task_started.send(sender, task_result=result)
     arguments: dict[str, Any] = {"task_result": result, "job": job}
     context = [TaskContext(**arguments)] if task.takes_context else []
 
     def call(job: Job) -> Any:
-        backend._job_type(task.module_path, job.queue)._apply_limits(job)
         return _storable(task.call(*context, *result.args, **result.kwargs), job._effects.keeps_result)
 
     try:
-        value = _middleware.wrap(call, backend._middleware, backend._headers)(job)
+        value = wrap(call)(job)
     except (Exception, Stopped) as error:
         if _is_final(job, error):
             if job.stop_reason != "cancelled":  # Django logs the error before the client does, without these fields.
                 _telemetry.report_error(error, _handler.log_fields(job))
             result.errors.append(_results.task_error(type(error), format_exc()))
-            _finish(backend, job, result, TaskResultStatus.FAILED, None)
+            _finish(sender, job, result, TaskResultStatus.FAILED, None)
         raise
-    _finish(backend, job, result, TaskResultStatus.SUCCESSFUL, value)
+    _finish(sender, job, result, TaskResultStatus.SUCCESSFUL, value)
     return {**envelope, "finished": result.finished_at.timestamp(), "progress": job.progress, "value": value}
 
 
@@ -72,10 +74,10 @@ def _open_envelope(job: Job) -> dict[str, Any]:
     return job._effects.envelope
 
 
-def _finish(backend: Backend, job: Job, result: TaskResult, status: TaskResultStatus, value: Any) -> None:
+def _finish(sender: type, job: Job, result: TaskResult, status: TaskResultStatus, value: Any) -> None:
     result._update(status=status, finished_at=timezone.now(), progress=job.progress, _return_value=value)
     # A receiver that fails must not repeat the task.
-    signals.task_finished.send_robust(type(backend), task_result=result)
+    signals.task_finished.send_robust(sender, task_result=result)
 
 
 def _is_final(job: Job, error: BaseException) -> bool:

@@ -26,6 +26,7 @@ from django.utils.module_loading import autodiscover_modules, import_string
 
 from .. import _arguments, _message, _middleware, _settings
 from .._errors import VezError
+from .._handler import Handler
 from .._job import Job, Permanent
 from .._job_type import JobType
 from .._message import NAME_BYTES_MAX, Message
@@ -345,7 +346,16 @@ class Backend(BaseTaskBackend):
         if not isinstance(payload, dict) or not payload.keys() >= {"task", "args", "kwargs"}:
             raise Permanent("the message is not a Django task")
         task = _import_task(payload["task"]).using(queue_name=job.queue, backend=self.alias)
-        return _attempts.run(self, task, job, payload)
+        return _attempts.run(type(self), task, job, payload, partial(self._wrap, task))
+
+    def _wrap(self, task: Task, call: Handler) -> Handler:
+        """Adds the middleware, and the attempt limit and timeout from the option ``tasks``."""
+
+        def limited(job: Job) -> object:
+            self._job_type(task.module_path, job.queue)._apply_limits(job)
+            return call(job)
+
+        return _middleware.wrap(limited, self._middleware, self._headers)
 
 
 def _import_task(path: str) -> Task:
