@@ -29,7 +29,7 @@ func (a Admin) call(ctx context.Context, name protoreflect.Name, request, respon
 	shouldRepeat := func(e *Error) bool { return e.Retryable() && (e.Reason != "" || notSent.MatchString(e.message)) }
 	options := proto.File_vez_v1_admin_proto.Services().ByName("VezAdmin").Methods().ByName(name).Options()
 	if options.(*descriptorpb.MethodOptions).GetIdempotencyLevel() == descriptorpb.MethodOptions_NO_SIDE_EFFECTS {
-		shouldRepeat = isHarmless
+		shouldRepeat = isTransient
 	}
 	err := a.client.call(ctx, "VezAdmin/"+string(name), request, response, shouldRepeat)
 	if failure, ok := err.(*Error); ok && failure.Retryable() && !shouldRepeat(failure) {
@@ -53,5 +53,5 @@ func (c *Client) DeclareSchedules(ctx context.Context, queue string, schedules [
 		}
 		request.Schedules = append(request.Schedules, encoded)
 	}
-	return c.call(ctx, "VezAdmin/DeclareSchedules", request, &proto.DeclareSchedulesResponse{}, isHarmless)
+	return c.call(ctx, "VezAdmin/DeclareSchedules", request, &proto.DeclareSchedulesResponse{}, isTransient)
 }

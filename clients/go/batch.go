@@ -150,7 +150,7 @@ func (m *members) close(cancel bool) error {
 		return nil
 	}
 	request := &proto.CloseBatchRequest{Batch: m.reference, Tenant: m.followUp.Tenant, Cancel: cancel}
-	return m.client.call(context.Background(), "VezService/CloseBatch", request, &proto.CloseBatchResponse{}, isHarmless)
+	return m.client.call(context.Background(), "VezService/CloseBatch", request, &proto.CloseBatchResponse{}, isTransient)
 }
 
 func (m *members) cancel() {

@@ -1,9 +1,9 @@
 package vez
 
 import (
+	"cmp"
 	"context"
 	"crypto/tls"
-	"crypto/x509"
 	"fmt"
 	"os"
 	"slices"
@@ -69,8 +69,8 @@ type Client struct {
 
 // NewClient creates a client. It returns an error if an option is invalid.
 func NewClient(options Options) (*Client, error) {
-	options.Address = first(options.Address, os.Getenv("VEZ_ADDR"), "http://localhost:5555")
-	options.APIKey = first(options.APIKey, os.Getenv("VEZ_API_KEY"))
+	options.Address = cmp.Or(options.Address, os.Getenv("VEZ_ADDR"), "http://localhost:5555")
+	options.APIKey = cmp.Or(options.APIKey, os.Getenv("VEZ_API_KEY"))
 	if err := checkUnit("Timeout", options.Timeout); err != nil {
 		return nil, err
 	}
@@ -87,7 +87,7 @@ func NewClient(options Options) (*Client, error) {
 		return nil, invalid("WorkerName must be at most %d bytes of UTF-8, but is %.40q", nameBytesMax, options.WorkerName)
 	}
 	host, _ := os.Hostname()
-	options.WorkerName = first(options.WorkerName, fmt.Sprintf("%s:%d", strings.ToValidUTF8(host, "?"), os.Getpid()))
+	options.WorkerName = cmp.Or(options.WorkerName, fmt.Sprintf("%s:%d", strings.ToValidUTF8(host, "?"), os.Getpid()))
 	options.Middleware = slices.Clone(options.Middleware)
 	if slices.ContainsFunc(options.Middleware, func(each Middleware) bool { return each == nil }) {
 		return nil, invalid("Middleware must not contain nil")
@@ -113,36 +113,6 @@ func (c *Client) call(ctx context.Context, method string, request, response prot
 
 func (c *Client) warn(format string, values ...any) {
 	c.options.Logger.Warn(fmt.Sprintf(format, values...))
-}
-
-func first(values ...string) string {
-	for _, value := range values {
-		if value != "" {
-			return value
-		}
-	}
-	return ""
-}
-
-// trust returns a configuration that trusts the authorities in a file, unless the name is empty or config has its own.
-func trust(config *tls.Config, file string) (*tls.Config, error) {
-	if config == nil {
-		config = &tls.Config{}
-	}
-	if file == "" || config.RootCAs != nil {
-		return config, nil
-	}
-	text, err := os.ReadFile(file)
-	if err != nil {
-		return nil, err
-	}
-	authorities := x509.NewCertPool()
-	if !authorities.AppendCertsFromPEM(text) {
-		return nil, fmt.Errorf("%s contains no PEM certificates", file)
-	}
-	config = config.Clone()
-	config.RootCAs = authorities
-	return config, nil
 }
 
 // Publish publishes a message and waits until it is durable. To pass its result to [Client.Lookup] or [Client.Cancel], see
@@ -288,7 +258,7 @@ func (c *Client) Cancel(ctx context.Context, handle Handle) (CancelResult, error
 	}
 	request := &proto.CancelRequest{Queue: key.Queue, Tenant: key.Tenant, UniqueKeys: []string{key.UniqueKey}}
 	response := &proto.CancelResponse{}
-	if err := c.call(ctx, "VezService/Cancel", request, response, isHarmless); err != nil {
+	if err := c.call(ctx, "VezService/Cancel", request, response, isTransient); err != nil {
 		return "", err
 	}
 	if len(response.Results) == 0 || !isKnown(response.Results[0]) {
@@ -306,7 +276,7 @@ func (c *Client) Cancel(ctx context.Context, handle Handle) (CancelResult, error
 func (c *Client) CancelAll(ctx context.Context, queue, tenant string) (int, error) {
 	response := &proto.CancelAllResponse{}
 	err := c.call(ctx, "VezService/CancelAll", &proto.CancelAllRequest{Queue: queue, Tenant: tenant}, response,
-		func(e *Error) bool { return isHarmless(e) || e.Reason == "ALREADY_RUNNING" })
+		func(e *Error) bool { return isTransient(e) || e.Reason == "ALREADY_RUNNING" })
 	return int(response.Cancelled), err
 }
 

@@ -562,7 +562,7 @@ func (c *consumer) answered(sent settlement, index int, response *proto.SettleRe
 			}
 		}
 		err := errorOfFailure(failure)
-		if isHarmless(err) || task.done != nil && (err.Code == codes.Unavailable || err.Code == codes.ResourceExhausted) {
+		if isTransient(err) || task.done != nil && (err.Code == codes.Unavailable || err.Code == codes.ResourceExhausted) {
 			task.isRepeated = true
 			c.failed = append(c.failed, task) // A retry is harmless, because it names the lease.
 			return
@@ -670,7 +670,7 @@ func (c *consumer) isOver() bool {
 
 // consume returns nil after the consumer was stopped.
 func (c *consumer) consume() error {
-	var delays delays
+	var backoff backoff
 	isQueueMissing := false
 	for {
 		stream := c.client.nodes.open("Subscribe")
@@ -698,13 +698,13 @@ func (c *consumer) consume() error {
 			return nil
 		case isClosed(c.client.nodes.closed):
 			return ErrClosed
-		case err.isRejected() || err.Code == codes.InvalidArgument || err.Code == codes.FailedPrecondition:
+		case err.isFatal() || err.Code == codes.InvalidArgument || err.Code == codes.FailedPrecondition:
 			return err
 		}
-		delay := delays.next()
+		delay := backoff.next()
 		if err.Code != codes.NotFound {
-			c.client.nodes.leave(stream)
-			if delays.hasPeaked {
+			c.client.nodes.failOver(stream)
+			if backoff.justReachedMax {
 				c.warn("cannot receive messages, retrying: %v", err)
 			}
 		} else if !isQueueMissing {

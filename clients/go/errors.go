@@ -71,13 +71,13 @@ func (e *Error) Retryable() bool {
 	return e.Code == codes.Unavailable && e.Reason == ""
 }
 
-// isHarmless returns whether a call that may safely be executed twice should be repeated.
-func isHarmless(e *Error) bool {
+// isTransient returns whether a call that may safely be executed twice should be repeated.
+func isTransient(e *Error) bool {
 	return e.Retryable() || e.Reason == outcomeUnknown
 }
 
-// isRejected returns whether any stream would end with the same error.
-func (e *Error) isRejected() bool {
+// isFatal returns whether any stream would end with the same error.
+func (e *Error) isFatal() bool {
 	return e.Code == codes.Unauthenticated || e.Code == codes.PermissionDenied || e.Code == codes.Unimplemented
 }
 

@@ -1,6 +1,7 @@
 package vez
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -114,7 +115,7 @@ func delivered(queue, tenant, lane string, message *proto.NewMessage) *Job {
 	return &Job{
 		ID:          id,
 		Queue:       queue,
-		Tenant:      first(message.Tenant, tenant),
+		Tenant:      cmp.Or(message.Tenant, tenant),
 		Type:        message.Type,
 		UniqueKey:   key,
 		Lane:        lane,
@@ -135,7 +136,7 @@ func jobOf(delivery *proto.Delivery, task *task, routing *routing) *Job {
 	return &Job{
 		ID:            message.Id,
 		Queue:         message.Metadata.GetQueue(),
-		Tenant:        first(message.Tenant, message.Metadata.GetTenant()),
+		Tenant:        cmp.Or(message.Tenant, message.Metadata.GetTenant()),
 		Type:          message.Type,
 		UniqueKey:     delivery.UniqueKey,
 		Lane:          message.Metadata.GetLane(),

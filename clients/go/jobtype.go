@@ -2,6 +2,7 @@ package vez
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -133,7 +134,7 @@ func withoutValues(err error) string {
 	if syntax := (*json.SyntaxError)(nil); errors.As(err, &syntax) {
 		return fmt.Sprintf("malformed JSON at byte %d", syntax.Offset)
 	} else if mismatch := (*json.UnmarshalTypeError)(nil); errors.As(err, &mismatch) {
-		return fmt.Sprintf("%s must be of type %s", first(mismatch.Field, "the value"), mismatch.Type)
+		return fmt.Sprintf("%s must be of type %s", cmp.Or(mismatch.Field, "the value"), mismatch.Type)
 	}
 	return fmt.Sprintf("a field has an invalid format (%T)", err)
 }

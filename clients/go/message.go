@@ -1,6 +1,7 @@
 package vez
 
 import (
+	"cmp"
 	"crypto/rand"
 	"encoding/hex"
 	"encoding/json"
@@ -150,7 +151,7 @@ func (m Message) encodeFollowUp(inject func(headers map[string]string)) (*proto.
 	if encoded.IdempotencyKey != "" || encoded.OnConflict == proto.OnConflict_ON_CONFLICT_REPLACE {
 		return nil, invalid("IdempotencyKey and OnConflict(Replace) are not allowed for a batch. Use UniqueKey with Fail or Skip")
 	}
-	encoded.UniqueKey, encoded.IdAsKey = first(encoded.UniqueKey, randomText()), false
+	encoded.UniqueKey, encoded.IdAsKey = cmp.Or(encoded.UniqueKey, randomText()), false
 	return encoded, nil
 }
 

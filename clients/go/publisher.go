@@ -110,7 +110,7 @@ type publisher struct {
 	failures     failureLog
 
 	mutex      sync.Mutex
-	outboxes   map[string]*outbox
+	senders    map[string]*queueSender
 	unanswered int           // bytes
 	ofMembers  int           // The part of unanswered that batches of jobs limit themselves.
 	answered   chan struct{} // Closed with the next answer.
@@ -123,12 +123,12 @@ func newPublisher(nodes *nodes, options Options) *publisher {
 		isIdempotent: !options.DisableIdempotency,
 		closing:      make(chan struct{}),
 		failures:     failureLog{logger: options.Logger},
-		outboxes:     map[string]*outbox{},
+		senders:      map[string]*queueSender{},
 		answered:     make(chan struct{}),
 	}
 }
 
-// send adds a message to the outbox of its queue. A failure is logged unless the message is awaited.
+// send adds a message to the sender of its queue. A failure is logged unless the message is awaited.
 func (p *publisher) send(
 	ctx context.Context, queue string, message *proto.NewMessage, isAwaited bool, backlog *backlog,
 ) (*Result, error) {
@@ -149,15 +149,15 @@ func (p *publisher) send(
 	if backlog != nil {
 		p.ofMembers += result.size + messageBytes
 	}
-	box := p.outboxes[queue]
-	if box == nil {
-		box = &outbox{publisher: p, queue: queue, arrival: make(chan struct{}, 1), bytesMax: firstBatchBytes}
-		p.outboxes[queue] = box
-		go box.run()
+	sender := p.senders[queue]
+	if sender == nil {
+		sender = &queueSender{publisher: p, queue: queue, arrival: make(chan struct{}, 1), bytesMax: firstBatchBytes}
+		p.senders[queue] = sender
+		go sender.run()
 	}
-	box.messages = append(box.messages, result)
+	sender.messages = append(sender.messages, result)
 	result.timeout = time.AfterFunc(p.timeout-time.Since(start), func() { p.expire(result) })
-	box.wake()
+	sender.wake()
 	return result, nil
 }
 
@@ -214,7 +214,7 @@ func (p *publisher) giveUp(result *Result, cause error) {
 		return
 	}
 	why := "the broker is not responding"
-	if last := p.outboxes[result.queue].lastFailure; last != nil {
+	if last := p.senders[result.queue].lastFailure; last != nil {
 		why = last.message
 	}
 	err := &Error{Code: status.FromContextError(cause).Code(), message: "not accepted in time: " + why}
@@ -270,139 +270,139 @@ func (p *publisher) close() {
 	}
 }
 
-// outbox sends the messages of one queue over a dedicated stream.
+// queueSender sends the messages of one queue over a dedicated stream.
 //
 // Only one request is in flight at a time, which preserves order even across retries. Messages that
 // arrive in the meantime are sent together in the next request.
-type outbox struct {
+type queueSender struct {
 	publisher *publisher
 	queue     string
 	arrival   chan struct{}
 	stream    *stream
 	bytesMax  int // Maximum size of a batch. A larger message is in a batch of its own.
-	delays    delays
+	backoff   backoff
 
 	// Guarded by the mutex of the publisher.
 	messages    []*Result // May contain some that were given up.
 	lastFailure *Error    // Why messages of the last batch are sent again.
 }
 
-func (o *outbox) run() {
-	for batch := o.take(); len(batch) > 0; batch = o.take() {
-		if failure := o.finish(batch, o.send(batch)); failure != nil {
-			o.pause(failure, batch[0].created)
+func (s *queueSender) run() {
+	for batch := s.take(); len(batch) > 0; batch = s.take() {
+		if failure := s.finish(batch, s.send(batch)); failure != nil {
+			s.pause(failure, batch[0].created)
 		}
 	}
-	if o.stream != nil {
-		o.stream.cancel()
+	if s.stream != nil {
+		s.stream.cancel()
 	}
 }
 
-func (o *outbox) wake() {
+func (s *queueSender) wake() {
 	select {
-	case o.arrival <- struct{}{}:
+	case s.arrival <- struct{}{}:
 	default:
 	}
 }
 
-// take waits for messages. If there are none for a while, it returns none, and the outbox is over.
-func (o *outbox) take() []*Result {
-	o.publisher.mutex.Lock()
-	defer o.publisher.mutex.Unlock()
+// take waits for messages. If there are none for a while, it returns none, and the sender is over.
+func (s *queueSender) take() []*Result {
+	s.publisher.mutex.Lock()
+	defer s.publisher.mutex.Unlock()
 	idle := time.NewTimer(idleTime)
 	defer idle.Stop()
 	for isOver := false; ; {
-		if batch := o.nextBatch(); len(batch) > 0 {
+		if batch := s.nextBatch(); len(batch) > 0 {
 			return batch
 		}
-		closing := o.publisher.closing
-		if len(o.messages) > 0 { // Members wait for room in a backlog.
+		closing := s.publisher.closing
+		if len(s.messages) > 0 { // Members wait for room in a backlog.
 			closing = nil
 		} else if isOver {
-			delete(o.publisher.outboxes, o.queue)
+			delete(s.publisher.senders, s.queue)
 			return nil
 		}
-		o.publisher.mutex.Unlock()
+		s.publisher.mutex.Unlock()
 		select {
-		case <-o.arrival:
+		case <-s.arrival:
 		case <-idle.C:
 			isOver = true
 		case <-closing:
 			isOver = true
 		}
-		o.publisher.mutex.Lock()
+		s.publisher.mutex.Lock()
 	}
 }
 
-func (o *outbox) nextBatch() (batch []*Result) {
+func (s *queueSender) nextBatch() (batch []*Result) {
 	var held []*Result
 	now := time.Now()
-	for size := 0; len(o.messages) > 0 && len(batch) < batchMessages; o.messages = o.messages[1:] {
-		if next := o.messages[0]; next.message != nil && next.backlog != nil && now.Before(next.backlog.retryAt) {
+	for size := 0; len(s.messages) > 0 && len(batch) < batchMessages; s.messages = s.messages[1:] {
+		if next := s.messages[0]; next.message != nil && next.backlog != nil && now.Before(next.backlog.retryAt) {
 			held = append(held, next)
 		} else if next.message != nil {
 			// A request has only one retry key.
-			if size += next.size; len(batch) > 0 && (size > o.bytesMax || next.first != batch[0].first) {
+			if size += next.size; len(batch) > 0 && (size > s.bytesMax || next.first != batch[0].first) {
 				break
 			}
 			batch = append(batch, next)
 		}
 	}
 	if held != nil {
-		o.messages = append(held, o.messages...)
+		s.messages = append(held, s.messages...)
 	}
 	return batch
 }
 
 // send returns the outcome of each message that has not been given up.
-func (o *outbox) send(batch []*Result) map[*Result]outcome {
-	if o.stream == nil {
-		opened, err := o.publisher.nodes.publish()
+func (s *queueSender) send(batch []*Result) map[*Result]outcome {
+	if s.stream == nil {
+		opened, err := s.publisher.nodes.publish()
 		if err != nil {
-			return same(batch, err)
+			return failAll(batch, err)
 		}
-		o.stream = opened
-		if o.bytesMax = batchBytes; o.bytesMax > opened.messageBytesMax {
-			o.bytesMax = opened.messageBytesMax
+		s.stream = opened
+		if s.bytesMax = batchBytes; s.bytesMax > opened.messageBytesMax {
+			s.bytesMax = opened.messageBytesMax
 		}
 	}
-	if batch[0].size > o.stream.messageBytesMax {
+	if batch[0].size > s.stream.messageBytesMax {
 		// The broker could not read it, and would end the stream.
-		return same(batch, invalid(
+		return failAll(batch, invalid(
 			"the message must be at most %d bytes including headers, but is %d (server.max_message_bytes)",
-			o.stream.messageBytesMax, batch[0].size))
+			s.stream.messageBytesMax, batch[0].size))
 	}
-	if o.isTooLate(batch) {
-		return same(batch, &Error{Code: codes.DeadlineExceeded, message: "too late for a safe retry"})
+	if s.isTooLate(batch) {
+		return failAll(batch, &Error{Code: codes.DeadlineExceeded, message: "too late for a safe retry"})
 	}
-	request, sent := o.request(batch)
+	request, sent := s.request(batch)
 	if len(sent) == 0 {
 		return nil
 	}
 	// By then, all its messages have timed out. A node that is still silent is replaced by another.
-	o.stream.timer.Reset(min(o.publisher.timeout, tenYears) + openTime)
-	defer o.stream.timer.Stop()
+	s.stream.timer.Reset(min(s.publisher.timeout, tenYears) + openTime)
+	defer s.stream.timer.Stop()
 	// SendMsg fails without writing if the stream has already ended, for example because an idle connection was reset.
-	isWritten := o.stream.call.SendMsg(request) == nil
+	isWritten := s.stream.call.SendMsg(request) == nil
 	response := &proto.PublishResponse{}
-	if err := o.stream.receive(response); err != nil {
-		o.leave()
-		if err.isRejected() || err.Reason != "" && err.Retryable() {
-			return same(sent, err)
+	if err := s.stream.receive(response); err != nil {
+		s.failOver()
+		if err.isFatal() || err.Reason != "" && err.Retryable() {
+			return failAll(sent, err)
 		} else if !isWritten {
-			return same(sent, &Error{Code: codes.Unavailable, message: err.message})
+			return failAll(sent, &Error{Code: codes.Unavailable, message: err.message})
 		}
-		return same(sent, unknown(err.message))
+		return failAll(sent, unknown(err.message))
 	}
 	if response.Failure != nil {
-		return same(sent, errorOfFailure(response.Failure))
+		return failAll(sent, errorOfFailure(response.Failure))
 	}
 	isInvalid := func(result *proto.PublishResult) bool {
 		return (result.GetMessageId() == "" || !isKnown(result.GetStatus())) && result.GetFailure() == nil
 	}
 	if len(response.Results) != len(sent) || slices.ContainsFunc(response.Results, isInvalid) {
-		o.leave()
-		return same(sent, unknown(invalidResponse("missing or unknown results").message))
+		s.failOver()
+		return failAll(sent, unknown(invalidResponse("missing or unknown results").message))
 	}
 	outcomes := make(map[*Result]outcome, len(sent))
 	for i, each := range response.Results {
@@ -417,10 +417,10 @@ func (o *outbox) send(batch []*Result) map[*Result]outcome {
 }
 
 // request marks the messages as sent, except those that were given up while the stream was opened.
-func (o *outbox) request(batch []*Result) (request *proto.PublishRequest, sent []*Result) {
-	o.publisher.mutex.Lock()
-	defer o.publisher.mutex.Unlock()
-	request = &proto.PublishRequest{Queue: o.queue}
+func (s *queueSender) request(batch []*Result) (request *proto.PublishRequest, sent []*Result) {
+	s.publisher.mutex.Lock()
+	defer s.publisher.mutex.Unlock()
+	request = &proto.PublishRequest{Queue: s.queue}
 	for _, each := range batch {
 		if each.message != nil {
 			each.isSent = true
@@ -428,14 +428,14 @@ func (o *outbox) request(batch []*Result) (request *proto.PublishRequest, sent [
 			sent = append(sent, each)
 		}
 	}
-	if o.publisher.isIdempotent && len(sent) > 0 {
-		request.Retry = identify(sent, min(o.publisher.timeout, retryWindowMax))
+	if s.publisher.isIdempotent && len(sent) > 0 {
+		request.Retry = retryKey(sent, min(s.publisher.timeout, retryWindowMax))
 	}
 	return request, sent
 }
 
-// identify returns the retry key of a batch, and gives new messages their first attempt.
-func identify(batch []*Result, window time.Duration) *proto.RetryKey {
+// retryKey returns the retry key of a batch, and gives new messages their first attempt.
+func retryKey(batch []*Result, window time.Duration) *proto.RetryKey {
 	retry := &proto.RetryKey{WindowMs: uint64((window + time.Millisecond - 1).Milliseconds())}
 	if batch[0].first == nil {
 		first := &firstAttempt{key: randomText(), end: time.Now().Round(0).Add(window)}
@@ -452,9 +452,9 @@ func identify(batch []*Result, window time.Duration) *proto.RetryKey {
 }
 
 // isTooLate returns whether a batch could create duplicates, because the broker may have forgotten its retry key.
-func (o *outbox) isTooLate(batch []*Result) bool {
-	o.publisher.mutex.Lock()
-	defer o.publisher.mutex.Unlock()
+func (s *queueSender) isTooLate(batch []*Result) bool {
+	s.publisher.mutex.Lock()
+	defer s.publisher.mutex.Unlock()
 	for _, each := range batch {
 		if each.isUnknown && each.first != nil && time.Now().After(each.first.end) {
 			return true
@@ -463,7 +463,7 @@ func (o *outbox) isTooLate(batch []*Result) bool {
 	return false
 }
 
-func same(batch []*Result, err *Error) map[*Result]outcome {
+func failAll(batch []*Result, err *Error) map[*Result]outcome {
 	outcomes := make(map[*Result]outcome, len(batch))
 	for _, each := range batch {
 		outcomes[each] = outcome{err: err}
@@ -471,18 +471,18 @@ func same(batch []*Result, err *Error) map[*Result]outcome {
 	return outcomes
 }
 
-func (o *outbox) leave() {
-	o.stream.cancel()
-	o.publisher.nodes.leave(o.stream)
-	o.stream = nil
+func (s *queueSender) failOver() {
+	s.stream.cancel()
+	s.publisher.nodes.failOver(s.stream)
+	s.stream = nil
 }
 
 // finish completes the messages that need not be sent again. If there are others, it returns why.
-func (o *outbox) finish(batch []*Result, outcomes map[*Result]outcome) *Error {
-	o.publisher.mutex.Lock()
-	defer o.publisher.mutex.Unlock()
+func (s *queueSender) finish(batch []*Result, outcomes map[*Result]outcome) *Error {
+	s.publisher.mutex.Lock()
+	defer s.publisher.mutex.Unlock()
 	var again []*Result
-	o.lastFailure = nil
+	s.lastFailure = nil
 	now := time.Now()
 	for _, each := range batch {
 		if each.message == nil {
@@ -491,29 +491,29 @@ func (o *outbox) finish(batch []*Result, outcomes map[*Result]outcome) *Error {
 		each.isSent = false
 		if err := outcomes[each].err; err != nil && each.mayRepeat(err) {
 			again = append(again, each)
-			o.lastFailure = err
+			s.lastFailure = err
 		} else if err != nil && err.Reason == "TENANT_BACKLOG_FULL" && each.backlog != nil {
 			again = append(again, each)
-			o.hold(each, err, now)
+			s.hold(each, err, now)
 		} else {
-			o.publisher.finish(each, outcomes[each])
+			s.publisher.finish(each, outcomes[each])
 		}
 	}
 	if len(again) > 0 {
-		o.messages = append(again, o.messages...)
+		s.messages = append(again, s.messages...)
 	}
-	return o.lastFailure
+	return s.lastFailure
 }
 
 // pause waits before the next attempt of a batch, whose oldest message has been waiting since the given time.
-func (o *outbox) pause(failure *Error, since time.Time) {
-	if o.stream != nil && (failure.Reason == "NOT_LEADER" || failure.Reason == "DRAINING" ||
+func (s *queueSender) pause(failure *Error, since time.Time) {
+	if s.stream != nil && (failure.Reason == "NOT_LEADER" || failure.Reason == "DRAINING" ||
 		failure.Reason == "WRONG_GROUP") {
-		o.leave()
+		s.failOver()
 	}
-	delay := min(o.publisher.nodes.delayAfter(failure, &o.delays), o.publisher.timeout)
+	delay := min(s.publisher.nodes.delayAfter(failure, &s.backoff), s.publisher.timeout)
 	if failure.Reason != "" && time.Since(since)+delay >= stallTime {
-		o.publisher.failures.stalled(o.queue, failure)
+		s.publisher.failures.stalled(s.queue, failure)
 	}
 	time.Sleep(delay)
 }

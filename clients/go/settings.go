@@ -215,7 +215,7 @@ func (c *Client) declare(ctx context.Context, target *proto.Target, settings *pr
 		subject += ", tenant " + *target.Tenant
 	}
 	view := &proto.SettingsView{}
-	err := c.call(ctx, "VezAdmin/Declare", &proto.DeclareRequest{Target: target, Settings: settings}, view, isHarmless)
+	err := c.call(ctx, "VezAdmin/Declare", &proto.DeclareRequest{Target: target, Settings: settings}, view, isTransient)
 	if len(view.Hidden) > 0 && settings != nil {
 		c.warn("%s: an operator has overridden %s, so the declared value does not apply", subject, strings.Join(view.Hidden, ", "))
 	}

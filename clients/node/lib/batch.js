@@ -1,8 +1,8 @@
 // Batches of jobs that a producer opens.
 'use strict';
 
-const { isHarmless } = require('./errors.js');
-const { finished } = require('./finished.js');
+const { isTransient } = require('./errors.js');
+const { awaitResult } = require('./handler-result.js');
 const { addHeaders, encode, messageOf, within } = require('./message.js');
 const { inject } = require('./telemetry.js');
 
@@ -15,7 +15,7 @@ const runBatch = async ({ publisher, headers, warn }, queue, tenant, published, 
   const reference = { queue, uniqueKey: published.uniqueKey, messageId: published.id };
   const unanswered = new Set();
   const failures = []; // Anything can be thrown, also undefined.
-  const owner = { id: published.id, hasFailed: () => failures.length > 0 };
+  const jobBatch = { id: published.id, hasFailed: () => failures.length > 0 };
   let isOpen = true;
 
   // Not async: without an await, its errors would be unhandled rejections, and the batch would close.
@@ -34,7 +34,7 @@ const runBatch = async ({ publisher, headers, warn }, queue, tenant, published, 
     addHeaders(member, headers);
     inject(member);
     const answered = publisher
-      .publish(message.queue, member, owner)
+      .publish(message.queue, member, jobBatch)
       .then(
         () => {},
         (error) => void failures.push(error),
@@ -44,14 +44,14 @@ const runBatch = async ({ publisher, headers, warn }, queue, tenant, published, 
   };
 
   try {
-    await finished(fill({ ...published, publish }));
+    await awaitResult(fill({ ...published, publish }));
   } catch (error) {
     failures.unshift(error);
   }
   isOpen = false;
   await Promise.all(unanswered);
   const close = async (cancel) =>
-    isSkipped || publisher.call('VezService/CloseBatch', { batch: reference, tenant, cancel }, isHarmless);
+    isSkipped || publisher.call('VezService/CloseBatch', { batch: reference, tenant, cancel }, isTransient);
   if (failures.length === 0) {
     await close(false);
     return published;

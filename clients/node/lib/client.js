@@ -6,15 +6,15 @@ const { setTimeout: sleep } = require('node:timers/promises');
 const { version } = require('../package.json');
 const { adminOf } = require('./admin.js');
 const { runBatch } = require('./batch.js');
-const { Nodes } = require('./connection.js');
 const { Consumer, handle, unlessCalledByJob } = require('./consumer.js');
-const { invalidResponse, isHarmless, warnerOf } = require('./errors.js');
+const { invalidResponse, isTransient, warnerOf } = require('./errors.js');
 const { fromJson } = require('./job.js');
+const { foreignTypes } = require('./job-router.js');
 const { addHeaders, encode, encodeFollowUp, messageOf, outboxRow } = require('./message.js');
 const { checkMiddleware, withMiddleware } = require('./middleware.js');
+const { Nodes } = require('./nodes.js');
 const { NO_PREFETCH } = require('./prefetch.js');
 const { Publisher } = require('./publisher.js');
-const { foreignTypes } = require('./route.js');
 const settingsOf = require('./settings.js');
 const { traceSend } = require('./telemetry.js');
 const validate = require('./validate.js');
@@ -202,11 +202,11 @@ class Client {
       }
       request.schedules.push(encoded);
     }
-    await this.#publisher.call('VezAdmin/DeclareSchedules', request, isHarmless);
+    await this.#publisher.call('VezAdmin/DeclareSchedules', request, isTransient);
   }
 
   async #declare(subject, target, settings) {
-    const { hidden } = await this.#publisher.call('VezAdmin/Declare', { target, settings }, isHarmless);
+    const { hidden } = await this.#publisher.call('VezAdmin/Declare', { target, settings }, isTransient);
     if (settings && hidden.length > 0) {
       this.#warn(`${subject}: an operator has overridden ${hidden.join(', ')}, so the declared value does not apply`);
     }
@@ -259,7 +259,7 @@ class Client {
     for (const deadline = performance.now() + leftMs; ;) {
       const waitMs = Math.min(Math.ceil(leftMs), WAIT_MS_MAX);
       const status = statusOf(
-        await this.#publisher.call('VezService/Lookup', { ...request, waitMs }, isHarmless, waitMs),
+        await this.#publisher.call('VezService/Lookup', { ...request, waitMs }, isTransient, waitMs),
       );
       leftMs = deadline - performance.now();
       if (FINAL.includes(status.state) || leftMs <= 0) {
@@ -273,14 +273,14 @@ class Client {
   async cancel(...args) {
     const { queue, tenant, uniqueKey } = targetOf('cancel', args, {});
     const request = { queue, uniqueKeys: [uniqueKey], tenant };
-    const { results } = await this.#publisher.call('VezService/Cancel', request, isHarmless);
+    const { results } = await this.#publisher.call('VezService/Cancel', request, isTransient);
     return nameOf(results[0], 'CANCEL_RESULT_');
   }
 
   async cancelAll(queue, tenant, ...rest) {
     validate.noMore('cancelAll(queue, tenant)', rest);
     const request = { queue: validate.queue(queue), tenant: validate.identifier('tenant', tenant, 1_024) };
-    const shouldRepeat = (error) => isHarmless(error) || error.reason === 'ALREADY_RUNNING';
+    const shouldRepeat = (error) => isTransient(error) || error.reason === 'ALREADY_RUNNING';
     return (await this.#publisher.call('VezService/CancelAll', request, shouldRepeat)).cancelled;
   }
 

@@ -5,17 +5,18 @@ const { AsyncLocalStorage } = require('node:async_hooks');
 const { setTimeout: sleep } = require('node:timers/promises');
 const { types } = require('node:util');
 const { Attempt, PERMANENT } = require('./attempt.js');
-const { Backoff, REJECTED, SAFE_REQUEST_BYTES, takeBatch } = require('./connection.js');
-const { describe, invalidResponse, isHarmless, ofFailure } = require('./errors.js');
-const { finished } = require('./finished.js');
+const { Backoff } = require('./backoff.js');
+const { describe, invalidResponse, isTransient, ofFailure } = require('./errors.js');
+const { awaitResult } = require('./handler-result.js');
 const { Effects, Stopped, jobOf, verdictOf } = require('./job.js');
 const { Prefetch } = require('./prefetch.js');
 const { root } = require('./protocol.js');
+const { FATAL_CODES, SAFE_REQUEST_BYTES, takeBatch } = require('./stream.js');
 const { traceProcess } = require('./telemetry.js');
 const validate = require('./validate.js');
 
 // Codes with which a subscription ends if a retry cannot succeed.
-const FINAL = [...REJECTED, 'INVALID_ARGUMENT', 'FAILED_PRECONDITION'];
+const FINAL = [...FATAL_CODES, 'INVALID_ARGUMENT', 'FAILED_PRECONDITION'];
 
 // Codes with which an ack's messages are rejected only temporarily.
 const TRANSIENT = ['UNAVAILABLE', 'RESOURCE_EXHAUSTED'];
@@ -79,7 +80,7 @@ const unlessCalledByJob = (consumers, stopped) => {
 /** Calls a handler. Resolves to its return value, and to the messages and the encoded result for its ack. */
 const handle = async (handler, job, effects) => {
   try {
-    const result = await finished(handler(job));
+    const result = await awaitResult(handler(job));
     while (effects.filling.size > 0) {
       await Promise.all(effects.filling); // The handler has not awaited job.batch.
     }
@@ -641,7 +642,7 @@ class Consumer {
     for (const { results, failure, failures } of settled) {
       const { at, unwanted } = this.#requests.shift();
       this.#prefetch.answered(performance.now() - at);
-      if ([failure, ...failures.map((each) => each.failure)].some((each) => each && isHarmless(ofFailure(each)))) {
+      if ([failure, ...failures.map((each) => each.failure)].some((each) => each && isTransient(ofFailure(each)))) {
         this.#unreleased.push(...unwanted); // A retry is harmless, because it names the lease.
       }
       for (const [index, { work, leaseId, isExtension, sentAt }] of this.#unanswered.shift().entries()) {
@@ -711,7 +712,7 @@ class Consumer {
   #answered(work, status, failure) {
     if (failure) {
       const error = ofFailure(failure);
-      if (isHarmless(error) || (work.done && TRANSIENT.includes(error.code))) {
+      if (isTransient(error) || (work.done && TRANSIENT.includes(error.code))) {
         work.isRepeated = true;
         this.#failed.push(work); // A retry is harmless, because it names the lease.
         return;
@@ -794,7 +795,7 @@ class Consumer {
       const delayMs = backoff.next();
       if (error.code === 'NOT_FOUND' && (wasOpen || !isMissing)) {
         this.#warn(`the queue does not exist. The worker will start once the queue is declared`);
-      } else if (error.code !== 'NOT_FOUND' && !rejection && (backoff.hasPeaked || isMissing)) {
+      } else if (error.code !== 'NOT_FOUND' && !rejection && (backoff.justReachedMax || isMissing)) {
         this.#warn(`cannot receive messages, retrying: ${error.message}`);
       }
       isMissing = error.code === 'NOT_FOUND';
@@ -839,7 +840,7 @@ class Consumer {
     this.#leaveStream();
     const error = await stream.error;
     if (!this.#isOver && error.code !== 'NOT_FOUND') {
-      this.#nodes.leave(stream);
+      this.#nodes.failOver(stream);
     }
     return { error, wasOpen: (await stream.headers) !== undefined };
   }

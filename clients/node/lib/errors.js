@@ -24,7 +24,7 @@ class VezError extends Error {
 }
 
 /** Whether a call that may safely be executed twice should be repeated. */
-const isHarmless = (error) => error.isRetryable || error.reason === OUTCOME_UNKNOWN;
+const isTransient = (error) => error.isRetryable || error.reason === OUTCOME_UNKNOWN;
 
 const noAnswer = () => new VezError('UNAVAILABLE', 'the node is not responding');
 
@@ -101,7 +101,7 @@ module.exports = {
   VezError,
   describe,
   invalidResponse,
-  isHarmless,
+  isTransient,
   noAnswer,
   ofFailure,
   ofStatus,

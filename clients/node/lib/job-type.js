@@ -3,8 +3,8 @@
 
 const { ATTEMPT } = require('./attempt.js');
 const { Permanent } = require('./job.js');
+const { dispatcher } = require('./job-router.js');
 const { INHERITED, Message, OPTIONS, checkOptions, labelAsJson } = require('./message.js');
-const { dispatcher } = require('./route.js');
 const validate = require('./validate.js');
 
 const ISSUES_SHOWN = 5;

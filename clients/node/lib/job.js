@@ -3,7 +3,7 @@
 
 const { types } = require('node:util');
 const { ATTEMPT, PERMANENT } = require('./attempt.js');
-const { finished } = require('./finished.js');
+const { awaitResult } = require('./handler-result.js');
 const { addHeaders, encode, encodeFollowUp, messageOf, within } = require('./message.js');
 const { inject } = require('./telemetry.js');
 const validate = require('./validate.js');
@@ -304,7 +304,7 @@ const jobOf = (delivery, controller, effects, attempt) => {
       add(member.queue, encode(member), reference);
     };
     try {
-      await finished(fill({ ...handle, publish }));
+      await awaitResult(fill({ ...handle, publish }));
       return handle;
     } catch (error) {
       effects.discard(reference); // The handler may catch the error, and the batch is incomplete.

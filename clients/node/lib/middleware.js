@@ -1,7 +1,7 @@
 // Runs middleware around a handler. Middleware can turn a success into a failure, but never the reverse.
 'use strict';
 
-const { finished } = require('./finished.js');
+const { awaitResult } = require('./handler-result.js');
 const validate = require('./validate.js');
 
 /** Returns a copy of the client's option. */
@@ -23,7 +23,7 @@ const around = (inner, middleware) => async (job, effects) => {
     return result;
   };
   try {
-    await finished(middleware(job, next));
+    await awaitResult(middleware(job, next));
   } finally {
     hasReturned = true;
     await outcome?.catch(() => {});

@@ -3,9 +3,10 @@
 
 const { randomUUID } = require('node:crypto');
 const { setTimeout: sleep } = require('node:timers/promises');
-const { Backoff, REJECTED, SAFE_REQUEST_BYTES, takeBatch } = require('./connection.js');
+const { Backoff } = require('./backoff.js');
 const { OUTCOME_UNKNOWN, VezError, invalidResponse, ofFailure } = require('./errors.js');
 const { root } = require('./protocol.js');
+const { FATAL_CODES, SAFE_REQUEST_BYTES, takeBatch } = require('./stream.js');
 
 // Small enough that the broker can process a batch while the next one is collected.
 const BATCH_BYTES = 256 * 1024;
@@ -103,15 +104,15 @@ class Outgoing {
  * Only one request is in flight at a time, which preserves order even across retries. Messages that
  * arrive in the meantime are sent together in the next request.
  *
- * The members of a batch of jobs have their own outbox, so that their wait for a full backlog delays no other message.
+ * The members of a batch of jobs have their own sender, so that their wait for a full backlog delays no other message.
  */
-class Outbox {
+class QueueSender {
   #nodes;
   #queue;
   #timeoutMs;
   #isIdempotent;
   #onStall;
-  #owner; // The batch of jobs whose members this outbox sends, if any.
+  #jobBatch; // The batch of jobs whose members this sender sends, if any.
   #progressAt = -Infinity; // When a member was last accepted, which starts the timeout of the next one.
   #backlogDelayMs = BACKLOG_DELAY_MS;
   #waiting = [];
@@ -124,8 +125,8 @@ class Outbox {
   #wake = () => {};
 
   /** onEnd: called when there have been no messages for a while. No more can be added then. */
-  constructor(nodes, queue, { timeoutMs, isIdempotent, owner, onStall, onEnd }) {
-    this.#owner = owner;
+  constructor(nodes, queue, { timeoutMs, isIdempotent, jobBatch, onStall, onEnd }) {
+    this.#jobBatch = jobBatch;
     this.#isIdempotent = isIdempotent;
     this.#onStall = onStall;
     this.#nodes = nodes;
@@ -142,7 +143,7 @@ class Outbox {
     return outgoing.result;
   }
 
-  /** Ends the stream of an outbox whose messages all have their results. */
+  /** Ends the stream of a sender whose messages all have their results. */
   close() {
     this.#stream?.end();
     this.#wake();
@@ -156,7 +157,7 @@ class Outbox {
     }
     const why = this.#lastError?.message ?? 'the broker is not responding';
     const error = new VezError('DEADLINE_EXCEEDED', `not accepted within ${this.#timeoutMs} ms: ${why}`);
-    if (this.#owner) {
+    if (this.#jobBatch) {
       this.#failMembers(this.#lastError?.reason === BACKLOG_FULL ? this.#lastError : error);
     } else {
       outgoing.complete(error);
@@ -176,7 +177,7 @@ class Outbox {
 
   /** Takes the result of an attempt for a member. Returns whether to send the member again. */
   #memberAttempted(outgoing, result) {
-    if (result.reason === BACKLOG_FULL && !this.#owner.hasFailed()) {
+    if (result.reason === BACKLOG_FULL && !this.#jobBatch.hasFailed()) {
       return outgoing.deferred();
     }
     const isRetried = outgoing.attempted(result);
@@ -225,13 +226,13 @@ class Outbox {
     const resultAt = (index) => (Array.isArray(results) ? results[index] : results);
     const batch = this.#batch.splice(0);
     const again = batch.filter((outgoing, index) =>
-      this.#owner ? this.#memberAttempted(outgoing, resultAt(index)) : outgoing.attempted(resultAt(index)),
+      this.#jobBatch ? this.#memberAttempted(outgoing, resultAt(index)) : outgoing.attempted(resultAt(index)),
     );
     this.#lastError = again.length > 0 ? resultAt(batch.indexOf(again[0])) : undefined;
     if (this.#lastError) {
       this.#waiting.unshift(...again);
       if (this.#stream && ['NOT_LEADER', 'DRAINING', 'WRONG_GROUP'].includes(this.#lastError.reason)) {
-        this.#leave();
+        this.#failOver();
       }
       let delay = Math.min(this.#nodes.delayAfter(this.#lastError, this.#backoff), this.#timeoutMs);
       if (this.#lastError.reason === BACKLOG_FULL) {
@@ -260,9 +261,9 @@ class Outbox {
       this.#batchBytes = Math.min(BATCH_BYTES, stream.messageBytesMax);
       return undefined;
     }
-    this.#leave();
+    this.#failOver();
     const error = await stream.error;
-    return REJECTED.includes(error.code) || error.isRetryable ? error : new VezError('UNAVAILABLE', error.message);
+    return FATAL_CODES.includes(error.code) || error.isRetryable ? error : new VezError('UNAVAILABLE', error.message);
   }
 
   /** Returns a result for each message of the batch, or one error for all of them. */
@@ -278,21 +279,21 @@ class Outbox {
     if (Date.now() > this.#batch[0].first?.endsAt && this.#batch.some(({ isUnknown }) => isUnknown)) {
       return new VezError('DEADLINE_EXCEEDED', 'too late for a safe retry'); // The broker may have forgotten the key.
     }
-    const retry = this.#isIdempotent ? this.#identify() : undefined;
+    const retry = this.#isIdempotent ? this.#retryKey() : undefined;
     this.#batch.forEach((outgoing) => (outgoing.isSent = true));
     stream.send({ queue: this.#queue, messages: this.#batch.map(({ message }) => message), retry });
     const response = await stream.receive();
     if (!response) {
-      this.#leave();
+      this.#failOver();
       const error = await stream.error;
-      const isCertain = REJECTED.includes(error.code) || (error.reason && error.isRetryable);
+      const isCertain = FATAL_CODES.includes(error.code) || (error.reason && error.isRetryable);
       return isCertain ? error : unknown(error.message);
     }
     const { failure, results } = response;
     const isValid = (each) => each.failure || (each.messageId && STATUSES[each.status]);
     if (!failure && (results.length !== this.#batch.length || !results.every(isValid))) {
       stream.cancel();
-      this.#leave();
+      this.#failOver();
       return unknown(invalidResponse('missing or unknown results').message);
     }
     this.#answeredAt = Date.now();
@@ -314,7 +315,7 @@ class Outbox {
   }
 
   /** Returns the retry key of the batch. Gives new messages their first attempt. */
-  #identify() {
+  #retryKey() {
     const windowMs = Math.min(Math.ceil(this.#timeoutMs), RETRY_WINDOW_MS_MAX);
     if (this.#batch[0].first) {
       return { key: this.#batch[0].first.key, windowMs, positions: this.#batch.map(({ position }) => position) };
@@ -332,8 +333,8 @@ class Outbox {
     return { key: first.key, windowMs };
   }
 
-  #leave() {
-    this.#nodes.leave(this.#stream);
+  #failOver() {
+    this.#nodes.failOver(this.#stream);
     this.#stream = undefined;
   }
 }
@@ -344,7 +345,7 @@ class Publisher {
   #timeoutMs;
   #isIdempotent;
   #warn;
-  #outboxes = new Map();
+  #senders = new Map();
   #pending = new Set();
   #isClosed = false;
   #nextStallWarningAt = 0;
@@ -356,21 +357,21 @@ class Publisher {
     this.#isIdempotent = isIdempotent;
   }
 
-  /** owner: for a member, `{ id, hasFailed() }` of its batch. */
-  publish(queue, message, owner) {
-    const key = owner ? `${owner.id} ${queue}` : queue;
+  /** jobBatch: for a member, `{ id, hasFailed() }` of its batch. */
+  publish(queue, message, jobBatch) {
+    const key = jobBatch ? `${jobBatch.id} ${queue}` : queue;
     return this.#track(() => {
-      if (!this.#outboxes.has(key)) {
-        const outbox = new Outbox(this.#nodes, queue, {
+      if (!this.#senders.has(key)) {
+        const sender = new QueueSender(this.#nodes, queue, {
           timeoutMs: this.#timeoutMs,
           isIdempotent: this.#isIdempotent,
-          owner,
+          jobBatch,
           onStall: (error) => this.#warnOfStall(queue, error),
-          onEnd: () => this.#outboxes.delete(key),
+          onEnd: () => this.#senders.delete(key),
         });
-        this.#outboxes.set(key, outbox);
+        this.#senders.set(key, sender);
       }
-      return this.#outboxes.get(key).add(message);
+      return this.#senders.get(key).add(message);
     });
   }
 
@@ -412,7 +413,7 @@ class Publisher {
   async close() {
     this.#isClosed = true;
     await Promise.allSettled(this.#pending);
-    this.#outboxes.forEach((outbox) => outbox.close());
+    this.#senders.forEach((sender) => sender.close());
   }
 }
 

@@ -10,7 +10,7 @@ const { Attempt } = require('./attempt.js');
 const { Client } = require('./client.js');
 const { handle } = require('./consumer.js');
 const { warnerOf } = require('./errors.js');
-const { finished } = require('./finished.js');
+const { awaitResult } = require('./handler-result.js');
 const { Effects, Permanent, Stopped, jobOf, verdictOf } = require('./job.js');
 const { ON_CONFLICT, encode } = require('./message.js');
 const { NO_PREFETCH } = require('./prefetch.js');
@@ -154,7 +154,7 @@ const broker = async (test, args = []) => {
     const count = async (job) => {
       jobs++;
       try {
-        return await finished(handler(job));
+        return await awaitResult(handler(job));
       } catch (error) {
         assertion ??= error?.name === 'AssertionError' || error?.matcherResult ? error : undefined; // Jest has the latter.
         throw error;

@@ -87,7 +87,7 @@ test('repeats releases until the broker confirms them', async (t) => {
     };
   };
   const settings = { timeoutMs: HOUR_MS, shutdownTimeoutMs: 0, warn() {} };
-  const consumer = new Consumer({ open, leave() {} }, 'q', () => {}, { concurrency: 1 }, settings);
+  const consumer = new Consumer({ open, failOver() {} }, 'q', () => {}, { concurrency: 1 }, settings);
   t.after(() => consumer.shutDown());
   await until(() => released.length >= streams.length);
   assert.deepEqual(released.slice(0, streams.length), [[], [leaseId], [leaseId, leaseId], []]);

@@ -17,7 +17,7 @@ from harness import PATIENCE, throw
 from typing_extensions import TypedDict
 
 import vez
-from vez import _message, _route, testing
+from vez import _job_router, _message, testing
 
 
 @dataclass
@@ -179,11 +179,11 @@ def test_fallback_gets_all_other_jobs():
 
 def test_unknown_type_is_snoozed_for_15_minutes(monkeypatch, caplog):
     def verdict(name, seconds):
-        monkeypatch.setattr(_route, "monotonic", lambda: seconds)
+        monkeypatch.setattr(_job_router, "monotonic", lambda: seconds)
         return testing.run(handler, vez.Message("q", {}, type=name)).verdict
 
     handler = ping.handler(echo)
-    monkeypatch.setattr(_route, "_UNKNOWN_TYPES_MAX", 2)
+    monkeypatch.setattr(_job_router, "_UNKNOWN_TYPES_MAX", 2)
     assert [verdict("new", each) for each in (0, 10, 899)] == ["snooze"] * 3
     assert caplog.text.count("unknown job type new") == 2
     assert [verdict(each, 900) for each in ("", "new", "a", "b", "c")] == ["retry"] * 2 + ["snooze"] * 3

@@ -289,10 +289,10 @@ def test_members_wait_for_a_full_backlog_in_order(broker, client, queue):
 def test_member_keeps_its_retry_key_at_a_full_backlog(broker, client, queue, monkeypatch):
     client.declare_queue(queue, per_tenant=vez.Limits(backlog=1))
     blocker = client.publish(queue, "x", tenant="acme", handle=True)
-    retries, identify = [], _publisher._Outbox._identify
+    retries, retry_key = [], _publisher._QueueSender._retry_key
     with client.batch(vez.Message(broker.create_queue(), "x", tenant="acme")) as batch:
         monkeypatch.setattr(
-            _publisher._Outbox, "_identify", lambda *args: retries.append(identify(*args)) or retries[-1]
+            _publisher._QueueSender, "_retry_key", lambda *args: retries.append(retry_key(*args)) or retries[-1]
         )
         batch.publish(vez.Message(queue, "x"))
         wait_until(lambda: len(retries) >= 3)

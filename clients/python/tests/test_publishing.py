@@ -124,7 +124,7 @@ def test_uses_new_connection_after_idle_one_was_reset(broker, proxy, queue):
     with vez.Client(proxy.address) as client:
         client.publish(queue, b"before")
         proxy.reset()
-        wait_until(lambda: client._publisher.outboxes[queue]._stream.has_ended)
+        wait_until(lambda: client._publisher.senders[queue]._stream.has_ended)
         client.publish(queue, b"after")
     assert broker.depth(queue) == 2
 

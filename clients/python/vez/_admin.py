@@ -81,4 +81,4 @@ def _check_field(request_type: Any, name: str, value: object) -> None:
 
 
 def _was_not_executed(error: VezError) -> bool:
-    return _errors.is_refused_for_now(error) or (error.is_retryable and bool(_NOT_SENT.search(str(error))))
+    return _errors.is_temporary_rejection(error) or (error.is_retryable and bool(_NOT_SENT.search(str(error))))

@@ -12,8 +12,8 @@ from datetime import timedelta
 from typing import Callable
 
 from . import _errors, _message, _process
+from ._batch_members import MemberBuffer
 from ._errors import VezError
-from ._members import Members
 from ._message import Headers, Message, Published
 from ._proto import service_pb2
 from ._publisher import Publisher
@@ -38,7 +38,7 @@ class Batch:
         self._queue, self._follow_up = _message.encode(follow_up)
         _message.make_follow_up(self._follow_up, follow_up, timeout)
         self._publisher, self._send, self._headers = publisher, send, headers
-        self._members = Members(publisher)
+        self._members = MemberBuffer(publisher)
         self._published: Published | None = None
         self._lock = threading.Lock()
         self._is_open = False  # Guarded by the lock.

@@ -15,16 +15,16 @@ from datetime import timedelta
 from functools import partial
 from typing import TYPE_CHECKING, Any, Callable, Literal, NoReturn, Union, cast, overload
 
-from . import _arguments, _errors, _handler, _message, _middleware, _process, _route, _settings, _telemetry
+from . import _arguments, _errors, _handler, _job_router, _message, _middleware, _process, _settings, _telemetry
 from ._admin import Admin
 from ._batch import AsyncBatch, Batch
-from ._connection import Nodes
 from ._consumer import Consumer
 from ._endpoints import Endpoints, File
 from ._errors import VezError
 from ._handler import Handler
 from ._message import ABSENT, BATCH_TIMEOUT, NAME_BYTES_MAX, Headers, Message, MessageOptions, Published
 from ._middleware import Middleware
+from ._nodes import Nodes
 from ._proto import admin_pb2, service_pb2, settings_pb2
 from ._publisher import Publisher
 from ._runners import Runner, Threads
@@ -336,7 +336,7 @@ class Client:
 
     def _consume(self, queue: str, handler: Handler, runner: Callable[[Handler], Runner], concurrency: int) -> Consumer:
         queue = _arguments.queue_name(queue)
-        _route.check_queue(queue, handler)
+        _job_router.check_queue(queue, handler)
         handler = _middleware.wrap(handler, self._middleware, self._headers)
         concurrency = _arguments.integer("concurrency", concurrency, 1, _CONCURRENCY_MAX)
         consumer = Consumer(
@@ -348,7 +348,7 @@ class Client:
             self._shutdown_timeout,
             self._worker_name,
         )
-        _process.claim()
+        _process.prepare_grpc()
         with self._lock:
             if self._is_closing:
                 raise RuntimeError("The client is closed")

@@ -18,19 +18,21 @@ from itertools import accumulate
 from typing import Any
 
 from . import _arguments, _errors, _process, _runners, _telemetry
-from ._connection import REJECTED, Backoff, Nodes, Stream
+from ._backoff import Backoff
 from ._handler import Outcome, label, log_fields, truncate
 from ._job import Job, Permanent, StopReason, StopSignal, job_of
+from ._nodes import Nodes
 from ._prefetch import Prefetch
 from ._proto import service_pb2
 from ._runners import Done, Runner
+from ._stream import FATAL_CODES, Stream
 
 _LOG = logging.getLogger("vez")
 
 _CLIENT = "vez-python/1.0.0-rc.1"
 
 # Codes with which a subscription ends if a retry cannot succeed.
-_FINAL = REJECTED | {"INVALID_ARGUMENT", "FAILED_PRECONDITION"}
+_FINAL = FATAL_CODES | {"INVALID_ARGUMENT", "FAILED_PRECONDITION"}
 
 # Codes with which the broker asks to repeat an ack that has messages or a result.
 _TEMPORARY = {"UNAVAILABLE", "RESOURCE_EXHAUSTED"}
@@ -752,8 +754,8 @@ class Consumer:
                 raise error
             delay = backoff.next()
             if error.code != "NOT_FOUND":
-                self._nodes.leave(stream.node)
-                if backoff.has_peaked:
+                self._nodes.fail_over(stream.node)
+                if backoff.just_reached_max:
                     _LOG.warning("Queue %s: cannot receive messages, retrying: %s", self._queue, error)
             elif remind_at <= time.monotonic():
                 remind_at = time.monotonic() + _REMIND_SECONDS

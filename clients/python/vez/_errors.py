@@ -53,7 +53,7 @@ def is_transient(error: VezError) -> bool:
     return error.is_retryable or error.reason == OUTCOME_UNKNOWN
 
 
-def is_refused_for_now(error: VezError) -> bool:
+def is_temporary_rejection(error: VezError) -> bool:
     """Whether to repeat a request that must not be executed twice. Without a reason, the connection may have broken."""
     return error.reason in _RETRYABLE
 

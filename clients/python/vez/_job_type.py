@@ -8,9 +8,9 @@ from typing import TYPE_CHECKING, Any, Callable, Generic, TypeVar
 
 from . import _arguments, _handler, _message
 from ._job import Job, Permanent
+from ._job_router import Route
 from ._message import Message, MessageOptions
 from ._payloads import DictCodec, PydanticCodec
-from ._route import Route
 
 if TYPE_CHECKING:
     from typing_extensions import Unpack

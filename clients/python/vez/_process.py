@@ -56,7 +56,7 @@ def reject_fork() -> None:
         )
 
 
-def claim() -> None:
+def prepare_grpc() -> None:
     """Must precede each use of gRPC."""
     global _owner, _was_green
     reject_fork()

@@ -16,10 +16,12 @@ from typing import Callable, NamedTuple
 from weakref import WeakValueDictionary
 
 from . import _errors, _process
-from ._connection import REJECTED, Backoff, Nodes, Stream
+from ._backoff import Backoff
 from ._errors import BACKLOG_FULL, OUTCOME_UNKNOWN, VezError
 from ._message import Published, PublishStatus
+from ._nodes import Nodes
 from ._proto import service_pb2
+from ._stream import FATAL_CODES, Stream
 
 _LOG = logging.getLogger("vez")
 
@@ -52,14 +54,14 @@ _STATUSES: dict[int, PublishStatus] = {
 }
 
 
-class Outcome(Future[Published]):
+class PublishFuture(Future[Published]):
     """The future of a message. It logs a failure that nobody has retrieved when it is discarded or the process ends."""
 
-    _failed: WeakValueDictionary[int, Outcome] = WeakValueDictionary()
+    _failed: WeakValueDictionary[int, PublishFuture] = WeakValueDictionary()
 
     def __init__(self, queue: str) -> None:
         self._queue = queue
-        self._unseen: BaseException | None = None
+        self._unretrieved: BaseException | None = None
         self._sent_in: tuple[_FirstAttempt, int] | None = None  # For a failed message: its retry key and position.
         super().__init__()
 
@@ -67,7 +69,7 @@ class Outcome(Future[Published]):
         return False  # The message may be on its way.
 
     def set_exception(self, exception: BaseException | None) -> None:
-        self._unseen = exception
+        self._unretrieved = exception
         self._failed[id(self)] = self
         super().set_exception(exception)
 
@@ -77,11 +79,11 @@ class Outcome(Future[Published]):
 
     def exception(self, timeout: float | None = None) -> BaseException | None:
         error = super().exception(timeout)
-        self._unseen = None
+        self._unretrieved = None
         return error
 
     def _report(self) -> None:
-        error, self._unseen = self._unseen, None
+        error, self._unretrieved = self._unretrieved, None
         if error:
             _LOG.warning(
                 "Queue %s: send() failed, so a message may be lost: %s. Check the future that send() returns.",
@@ -98,7 +100,7 @@ class Outcome(Future[Published]):
                 outcome._report()
 
 
-_process.report_failures.add(Outcome.report_all)
+_process.report_failures.add(PublishFuture.report_all)
 
 
 class _FirstAttempt(NamedTuple):
@@ -117,13 +119,13 @@ class _Outgoing:
         self.message = message
         self.size: int = message.ByteSize()
         self.deadline = deadline
-        self.outcome = Outcome(queue)
+        self.outcome = PublishFuture(queue)
         self.is_in_flight = False  # Whether it was written to a stream, and waits for the response.
         self.is_unknown = False  # Whether an earlier attempt may have been accepted.
         self.first: _FirstAttempt | None = None
         self.position = 0  # Its index in the first attempt.
 
-    def resume(self, earlier: Outcome | None, needed_until: float) -> None:
+    def resume(self, earlier: PublishFuture | None, needed_until: float) -> None:
         """Keeps the retry key of an earlier call, whose unanswered attempt may still reach the broker."""
         if earlier and earlier._sent_in and earlier._sent_in[0].ends_at > needed_until:
             self.first, self.position = earlier._sent_in
@@ -143,7 +145,7 @@ class Publisher:
         self.lock = threading.RLock()  # Reentrant, because a signal handler may call the client.
         self._progress = threading.Condition(self.lock)
         # All fields below are guarded by the lock.
-        self.outboxes: dict[str, _Outbox] = {}
+        self.senders: dict[str, _QueueSender] = {}
         self.is_closed = False
         self._is_expiring = False
         self._next_stall_warning = time.monotonic()
@@ -167,13 +169,13 @@ class Publisher:
         messages: list[service_pb2.NewMessage],
         *,
         may_block: bool = True,
-        earlier: Sequence[Outcome | None] = (),
-    ) -> list[Outcome]:
-        """Hands messages to the outbox of their queue, and then waits while too many are unanswered.
+        earlier: Sequence[PublishFuture | None] = (),
+    ) -> list[PublishFuture]:
+        """Hands messages to the sender of their queue, and then waits while too many are unanswered.
 
         If messages are sent again, `earlier` has the last outcome of each.
         """
-        _process.claim()
+        _process.prepare_grpc()
         with self.lock:
             if self.is_closed:
                 raise RuntimeError("The client is closed")
@@ -181,18 +183,18 @@ class Publisher:
                 self._start("vez-timeouts", self._expire)
                 self._is_expiring = True
                 _process.flush_publishers.add(self.flush)
-            outbox = self.outboxes.get(queue)
-            if outbox is None:
-                outbox = _Outbox(self, queue)
-                self._start(f"vez-publish-{queue}", outbox.run)
-                self.outboxes[queue] = outbox
+            sender = self.senders.get(queue)
+            if sender is None:
+                sender = _QueueSender(self, queue)
+                self._start(f"vez-publish-{queue}", sender.run)
+                self.senders[queue] = sender
             deadline = time.monotonic() + self.timeout
             added = [_Outgoing(queue, each, deadline) for each in messages]
             for each, outcome in zip(added, earlier):
                 each.resume(outcome, time.time() + min(self.timeout, _RETRY_WINDOW_SECONDS_MAX) / 2)
-            outbox.arrival.notify()
+            sender.arrival.notify()
             for each in added:
-                outbox.messages[each] = None
+                sender.messages[each] = None
                 self._unanswered.add(each)
                 self._unanswered_bytes += each.size + _MESSAGE_BYTES
             if may_block and added and self._unanswered_bytes > _UNANSWERED_BYTES and not self.is_in_callback:
@@ -201,7 +203,7 @@ class Publisher:
                 )
         return [each.outcome for each in added]
 
-    def send_all(self, messages: list[tuple[str, service_pb2.NewMessage]], *, may_block: bool) -> list[Outcome]:
+    def send_all(self, messages: list[tuple[str, service_pb2.NewMessage]], *, may_block: bool) -> list[PublishFuture]:
         """Like `send`, for messages to any queues. Returns the outcomes in the order of the messages."""
         by_queue: dict[str, list[service_pb2.NewMessage]] = {}
         for queue, message in messages:
@@ -210,7 +212,7 @@ class Publisher:
         return [next(outcomes[queue]) for queue, _ in messages]
 
     def answer(self, answers: list[tuple[_Outgoing, Published | VezError]]) -> None:
-        """Completes the futures of messages that have left their outbox. Runs their callbacks, so hold no lock."""
+        """Completes the futures of messages that have left their sender. Runs their callbacks, so hold no lock."""
         for outgoing, result in answers:
             if outgoing.first and isinstance(result, VezError):
                 outgoing.outcome._sent_in = outgoing.first, outgoing.position
@@ -247,7 +249,7 @@ class Publisher:
         """Rejects further messages. `flush` waits for the others."""
         with self.lock:
             self.is_closed = True
-            for each in self.outboxes.values():
+            for each in self.senders.values():
                 each.arrival.notify()
 
     def _start(self, name: str, work: Callable[[], None]) -> None:
@@ -258,7 +260,7 @@ class Publisher:
         threading.Thread(target=run, name=name, daemon=True).start()
 
     def _expire(self) -> None:
-        """Fails messages when their timeout expires, whatever their outbox is waiting for."""
+        """Fails messages when their timeout expires, whatever their sender is waiting for."""
         while True:
             time.sleep(_EXPIRE_SECONDS)
             with self.lock:
@@ -266,11 +268,11 @@ class Publisher:
                     self._is_expiring = False
                     _process.flush_publishers.discard(self.flush)
                     return
-                overdue = [each for outbox in self.outboxes.values() for each in outbox.take_overdue()]
+                overdue = [each for sender in self.senders.values() for each in sender.take_overdue()]
             self.answer(overdue)
 
 
-class _Outbox:
+class _QueueSender:
     """Sends the messages of one queue, with a dedicated stream and thread.
 
     Only one batch is in flight at a time. So the messages keep their order, even if some must be sent again. Those that
@@ -285,7 +287,7 @@ class _Outbox:
         self._queue = queue
         self._requests: SimpleQueue[service_pb2.PublishRequest | None] = _process.new_queue()
         self._stream: Stream[service_pb2.PublishResponse] | None = None
-        self._obstacle: VezError | None = None  # Why the last attempt must be repeated.
+        self._last_error: VezError | None = None  # Why the last attempt must be repeated.
         self._backoff = Backoff()
 
     def run(self) -> None:
@@ -296,18 +298,18 @@ class _Outbox:
                 self._fail_all(error)
             except Exception as error:  # For example, gRPC cannot start a thread.
                 self._fail_all(VezError("INTERNAL", f"the client failed: {error!r}"))
-            if self._obstacle:
-                self._pause(self._obstacle)
+            if self._last_error:
+                self._pause(self._last_error)
         self._close_stream()
 
-    def _pause(self, obstacle: VezError) -> None:
-        delay = min(self._backoff.after(obstacle), self._publisher.timeout)
+    def _pause(self, error: VezError) -> None:
+        delay = min(self._backoff.after(error), self._publisher.timeout)
         with self._publisher.lock:
             oldest = next(iter(self.messages), None)
-        if oldest and obstacle.reason:
+        if oldest and error.reason:
             waited = time.monotonic() - (oldest.deadline - self._publisher.timeout)
             if waited + delay >= _STALL_SECONDS:
-                self._publisher.warn_of_stall(self._queue, obstacle)
+                self._publisher.warn_of_stall(self._queue, error)
         time.sleep(delay)
 
     def take_overdue(self) -> list[tuple[_Outgoing, Published | VezError]]:
@@ -317,7 +319,7 @@ class _Outbox:
         while (first := next(iter(self.messages), None)) and first.deadline <= now:
             del self.messages[first]
             first.is_unknown |= first.is_in_flight
-            why = self._obstacle or "the broker is not responding"
+            why = self._last_error or "the broker is not responding"
             text = f"not confirmed within {self._publisher.timeout:g} s: {why}"
             overdue.append((first, VezError("DEADLINE_EXCEEDED", text)))
         if self._stream and overdue and overdue[0][0].is_in_flight and not (first and first.is_in_flight):
@@ -325,11 +327,11 @@ class _Outbox:
         return overdue
 
     def _await_messages(self) -> bool:
-        """Returns False if there are no messages for a while. The outbox is then over."""
+        """Returns False if there are no messages for a while. The sender is then over."""
         with self._publisher.lock:
             self.arrival.wait_for(lambda: self.messages or self._publisher.is_closed, _IDLE_SECONDS)
             if not self.messages:
-                del self._publisher.outboxes[self._queue]
+                del self._publisher.senders[self._queue]
             return bool(self.messages)
 
     def _attempt(self) -> None:
@@ -342,8 +344,8 @@ class _Outbox:
         batch = self._next_batch(min(_BATCH_BYTES, stream.message_bytes_max))
         if batch:
             self._finish(batch, self._exchange(stream, batch))
-        if self._obstacle and self._obstacle.reason in ("NOT_LEADER", "DRAINING", "WRONG_GROUP"):
-            nodes.leave(stream.node)
+        if self._last_error and self._last_error.reason in ("NOT_LEADER", "DRAINING", "WRONG_GROUP"):
+            nodes.fail_over(stream.node)
             self._close_stream()
 
     def _next_batch(self, bytes_max: int) -> list[_Outgoing]:
@@ -368,14 +370,14 @@ class _Outbox:
         if batch[0].first and time.time() > batch[0].first.ends_at and any(each.is_unknown for each in batch):
             # The broker may have forgotten the key.
             return [VezError("DEADLINE_EXCEEDED", "too late for a safe retry")] * len(batch)
-        retry = self._identify(batch) if self._publisher.is_idempotent else None
+        retry = self._retry_key(batch) if self._publisher.is_idempotent else None
         messages = [each.message for each in batch]
         self._requests.put(service_pb2.PublishRequest(queue=self._queue, messages=messages, retry=retry))
         response = stream.receive()
         if response is None:
             error = stream.error()
-            self._publisher.nodes.leave(stream.node)
-            is_certain = error.code in REJECTED or (error.reason and error.is_retryable)
+            self._publisher.nodes.fail_over(stream.node)
+            is_certain = error.code in FATAL_CODES or (error.reason and error.is_retryable)
             return [error if is_certain else _unknown(str(error))] * len(batch)
         if response.HasField("failure"):
             return [_errors.of_failure(response.failure)] * len(batch)
@@ -384,14 +386,14 @@ class _Outbox:
             (each.message_id and each.status in _STATUSES) or each.HasField("failure") for each in results
         ):
             stream.cancel()
-            self._publisher.nodes.leave(stream.node)
+            self._publisher.nodes.fail_over(stream.node)
             return [_unknown(str(_errors.invalid_response("missing or unknown results")))] * len(batch)
         return [
             _errors.of_failure(each.failure) if each.HasField("failure") else outgoing.published(self._queue, each)
             for outgoing, each in zip(batch, results)
         ]
 
-    def _identify(self, batch: list[_Outgoing]) -> service_pb2.RetryKey:
+    def _retry_key(self, batch: list[_Outgoing]) -> service_pb2.RetryKey:
         """Returns the retry key of a batch. Gives new messages their first attempt."""
         window = min(self._publisher.timeout, _RETRY_WINDOW_SECONDS_MAX)
         first = batch[0].first
@@ -411,13 +413,13 @@ class _Outbox:
         """Answers the messages that need not be sent again."""
         answers = []
         with self._publisher.lock:
-            self._obstacle = None
+            self._last_error = None
             for each, result in zip(batch, results):
                 each.is_in_flight = False
                 if each not in self.messages:  # Its timeout has expired.
                     continue
                 if isinstance(result, VezError) and _may_repeat(each, result):
-                    self._obstacle = result
+                    self._last_error = result
                 else:
                     del self.messages[each]
                     answers.append((each, result))

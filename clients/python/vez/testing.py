@@ -18,8 +18,8 @@ from contextlib import contextmanager
 from dataclasses import dataclass, replace
 from typing import Any, Callable
 
-from . import _handler, _message, _route
-from ._async import AsyncClient
+from . import _handler, _job_router, _message
+from ._async_client import AsyncClient
 from ._client import Client
 from ._handler import Handler, Outcome
 from ._job import Job, Permanent, StopReason, StopSignal, job_of
@@ -215,7 +215,7 @@ class Broker:
         if _handler.is_coroutine_function(handler):
             return asyncio.run(self.drain_async(queue, handler))
         _handler.validate(handler, is_async=False)
-        _route.check_queue(queue, handler)
+        _job_router.check_queue(queue, handler)
         jobs = _Jobs()
 
         def count(job: Job) -> object:
@@ -236,7 +236,7 @@ class Broker:
     async def drain_async(self, queue: str, handler: Handler) -> int:
         """Like `drain`, for an ``async def`` handler on the running event loop."""
         _handler.validate(handler, is_async=True)
-        _route.check_queue(queue, handler)
+        _job_router.check_queue(queue, handler)
         jobs = _Jobs()
 
         async def count(job: Job) -> object:

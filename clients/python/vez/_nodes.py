@@ -1,36 +1,21 @@
-"""Connections to the nodes of a cluster."""
+"""Chooses the node for each call, and fails over to another."""
 
 from __future__ import annotations
 
-import logging
 import random
-import re
 import threading
 import time
 from collections.abc import Iterator
-from contextlib import suppress
-from typing import Any, Callable, Generic, TypeVar
+from typing import Any, Callable
 
 import grpc
 
 from . import _errors, _process
+from ._backoff import Backoff
 from ._endpoints import Endpoints, is_loopback
 from ._errors import VezError
 from ._proto import service_pb2
-
-_LOG = logging.getLogger("vez")
-
-# Codes with which any stream ends if a retry cannot succeed.
-REJECTED = {"UNAUTHENTICATED", "PERMISSION_DENIED", "UNIMPLEMENTED"}
-
-# A node that has not opened a stream after this time is replaced by another.
-_OPEN_SECONDS = 5
-
-# The range in which the client follows the broker's advice on when to retry.
-_ADVICE_SECONDS_MIN = 0.01
-_ADVICE_SECONDS_MAX = 10
-
-_DEFAULT_MESSAGE_BYTES = 4 * 1024 * 1024
+from ._stream import FATAL_CODES, Stream
 
 _OPTIONS = [
     (
@@ -47,88 +32,6 @@ _OPTIONS = [
     ("grpc.min_reconnect_backoff_ms", 1_000),
     ("grpc.max_reconnect_backoff_ms", 1_000),
 ]
-
-Response = TypeVar("Response")
-
-
-class Backoff:
-    """Exponential backoff with jitter, so that clients do not all reconnect at once."""
-
-    _FIRST = 0.02
-    _LAST = 1.0
-
-    # Without a failure for this time, the next delay is short again.
-    _CALM = 10.0
-
-    def __init__(self) -> None:
-        self._next = self._FIRST
-        self._failed_at = time.monotonic()
-        self.has_peaked = False  # Whether the delay is the longest for the first time, so that a person should know.
-
-    def next(self) -> float:
-        """Notes a failure, and returns the delay before the next attempt in seconds."""
-        now = time.monotonic()
-        delay = self._FIRST if now - self._failed_at > self._CALM else self._next
-        self._next = min(self._LAST, 2 * delay)
-        self.has_peaked = delay < self._LAST == self._next
-        self._failed_at = now
-        return delay * random.uniform(0.5, 1)
-
-    def after(self, error: VezError) -> float:
-        """Returns the delay before a call is repeated. Warns once if no broker is available for about a second."""
-        if error.retry_after:
-            return min(max(error.retry_after, _ADVICE_SECONDS_MIN), _ADVICE_SECONDS_MAX)
-        delay = self.next()
-        if self.has_peaked and error.code == "UNAVAILABLE":
-            _LOG.warning("No broker is available, retrying: %s", error)
-        return delay
-
-
-class Stream(Generic[Response]):
-    """A bidirectional streaming call."""
-
-    def __init__(self, node: int, call: Any) -> None:
-        self.node = node
-        self.message_bytes_max = 0  # Only known for publishing.
-        self._call = call
-
-    @property
-    def has_ended(self) -> bool:
-        return bool(self._call.done())
-
-    def cancel(self) -> None:
-        self._call.cancel()
-
-    def bytes_max(self) -> int:
-        """Waits for the broker's size limit, which it sends as soon as the stream is open.
-
-        Returns its default if the header is invalid, and 0 if the stream has ended. Ends the stream if the node
-        does not answer in time.
-        """
-        timer = threading.Timer(_OPEN_SECONDS, self._call.cancel)
-        timer.daemon = True
-        timer.start()
-        try:
-            stated = dict(self._call.initial_metadata() or ()).get("vez-max-message-bytes")
-        finally:
-            timer.cancel()
-        if stated is None:  # A rejected call has no headers either, and its status follows at once.
-            with suppress(grpc.FutureTimeoutError):
-                with suppress(grpc.FutureCancelledError):
-                    self._call.exception(timeout=1)
-                return 0
-        return int(stated) if stated and re.fullmatch("[1-9][0-9]{3,8}", stated) else _DEFAULT_MESSAGE_BYTES
-
-    def receive(self) -> Response | None:
-        """Waits for the next response. Returns None if the stream has ended, see `error`."""
-        try:
-            return next(self._call, None)
-        except grpc.RpcError:
-            return None
-
-    def error(self) -> VezError:
-        """Returns why the stream has ended."""
-        return _errors.of_call(self._call)
 
 
 class Nodes:
@@ -155,9 +58,9 @@ class Nodes:
         stream.message_bytes_max = stream.bytes_max()
         if stream.message_bytes_max:
             return stream
-        self.leave(stream.node)
+        self.fail_over(stream.node)
         error = stream.error()
-        if error.code in REJECTED or error.is_retryable:
+        if error.code in FATAL_CODES or error.is_retryable:
             raise error
         raise VezError("UNAVAILABLE", str(error))
 
@@ -169,7 +72,7 @@ class Nodes:
         self, method: str, request: Any, response: Any, timeout: float, should_repeat: Callable[[VezError], bool]
     ) -> Any:
         """Makes a unary call, and returns an instance of `response`. Raises VezError if no node has done it in time."""
-        _process.claim()
+        _process.prepare_grpc()
         deadline = time.monotonic() + timeout
         backoff = Backoff()
         while True:
@@ -186,7 +89,7 @@ class Nodes:
                 error = _errors.of_call(failure)
             delay = backoff.after(error)
             if error.code in ("UNAVAILABLE", "DEADLINE_EXCEEDED"):
-                self.leave(node)
+                self.fail_over(node)
             if not should_repeat(error) or time.monotonic() + delay > deadline:
                 raise error
             time.sleep(delay)
@@ -216,7 +119,7 @@ class Nodes:
                     self._channels[self._current] = grpc.insecure_channel(target, options)
             return self._current, self._channels[self._current]
 
-    def leave(self, node: int) -> None:
+    def fail_over(self, node: int) -> None:
         """Lets new calls go to another node."""
         with self._lock:
             if self._current == node:

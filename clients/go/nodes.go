@@ -6,16 +6,12 @@ import (
 	"fmt"
 	"math"
 	"math/rand/v2"
-	"net"
-	"net/url"
 	"os"
-	"strconv"
-	"strings"
 	"sync"
 	"time"
 
 	"google.golang.org/grpc"
-	"google.golang.org/grpc/backoff"
+	grpcbackoff "google.golang.org/grpc/backoff"
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/credentials"
 	"google.golang.org/grpc/credentials/insecure"
@@ -27,83 +23,13 @@ import (
 )
 
 const (
-	defaultPort = "5555"
-
 	// A node that has not opened a stream after this time is replaced by another.
 	openTime = 5 * time.Second
 
-	firstDelay = 20 * time.Millisecond
-	lastDelay  = time.Second
-
-	// The range in which the client follows the broker's advice on when to retry.
-	adviceMin = 10 * time.Millisecond
-	adviceMax = 10 * time.Second
-
-	defaultMessageBytes = 4 * 1024 * 1024
-
-	// Without a failure for this time, the next delay is short again.
-	calmTime = 10 * time.Second
+	// The client clamps the broker's retry delay to this range.
+	retryAfterMin = 10 * time.Millisecond
+	retryAfterMax = 10 * time.Second
 )
-
-// delays is an exponential backoff with jitter, so that clients do not all reconnect at once.
-type delays struct {
-	last      time.Duration
-	failedAt  time.Time
-	hasPeaked bool // Whether this delay is the longest for the first time, so that a person should know.
-}
-
-// next notes a failure, and returns the delay before the next attempt.
-func (d *delays) next() time.Duration {
-	now := time.Now()
-	before := d.last
-	d.last = min(2*before, lastDelay)
-	if now.Sub(d.failedAt) > calmTime {
-		d.last = firstDelay
-	}
-	d.hasPeaked = before < lastDelay && d.last == lastDelay
-	d.failedAt = now
-	return d.last/2 + rand.N(d.last/2)
-}
-
-// stream is a bidirectional streaming call.
-type stream struct {
-	target string
-	call   grpc.ClientStream
-	cancel context.CancelFunc
-	timer  *time.Timer // Gives the node up if it does not answer.
-	err    error       // Why the stream has ended.
-
-	messageBytesMax int // Only known for publishing.
-}
-
-// bytesMax waits for the broker's size limit, which it sends as soon as the stream is open. It returns the broker's default
-// if the header is invalid, and 0 if the stream has ended.
-func (s *stream) bytesMax() int {
-	defer s.timer.Stop()
-	var headers metadata.MD
-	if s.err == nil {
-		headers, s.err = s.call.Header()
-	}
-	if len(headers) == 0 {
-		return 0
-	}
-	if stated, err := strconv.Atoi(strings.Join(headers.Get("vez-max-message-bytes"), ",")); err == nil && stated >= 1_000 {
-		return stated
-	}
-	return defaultMessageBytes
-}
-
-// receive waits for the next response. It returns an error if the stream has ended.
-func (s *stream) receive(response interface{}) *Error {
-	if s.err == nil {
-		s.err = s.call.RecvMsg(response)
-	}
-	if s.err == nil {
-		return nil
-	}
-	s.cancel()
-	return errorOfCall(s.err)
-}
 
 // nodes are a cluster's nodes. New calls go to the same node until it fails, then to the next one.
 //
@@ -120,7 +46,7 @@ type nodes struct {
 }
 
 func newNodes(addresses, apiKey string, config *tls.Config, logger Logger) (*nodes, error) {
-	targets, isSecure, err := parse(addresses)
+	targets, isSecure, err := parseAddress(addresses)
 	if err != nil {
 		return nil, err
 	}
@@ -135,13 +61,13 @@ func newNodes(addresses, apiKey string, config *tls.Config, logger Logger) (*nod
 		}),
 		// By default, gRPC waits for up to two minutes before it connects to a restarted node.
 		grpc.WithConnectParams(grpc.ConnectParams{
-			Backoff:           backoff.Config{BaseDelay: 100 * time.Millisecond, Multiplier: 2, Jitter: 0.2, MaxDelay: time.Second},
+			Backoff:           grpcbackoff.Config{BaseDelay: 100 * time.Millisecond, Multiplier: 2, Jitter: 0.2, MaxDelay: time.Second},
 			MinConnectTimeout: openTime,
 		}),
 	}
 	switch {
 	case isSecure:
-		if config, err = trust(config, os.Getenv("VEZ_TLS_CA_CERT")); err != nil {
+		if config, err = withRootCAs(config, os.Getenv("VEZ_TLS_CA_CERT")); err != nil {
 			return nil, err
 		}
 		options = append(options, grpc.WithTransportCredentials(credentials.NewTLS(config)))
@@ -163,17 +89,6 @@ func newNodes(addresses, apiKey string, config *tls.Config, logger Logger) (*nod
 	}, nil
 }
 
-// areLoopback returns whether all targets are this machine, without a DNS lookup.
-func areLoopback(targets []string) bool {
-	for _, target := range targets {
-		host, _, _ := net.SplitHostPort(strings.ToLower(target))
-		if !strings.HasSuffix("."+host, ".localhost") && !net.ParseIP(host).IsLoopback() {
-			return false
-		}
-	}
-	return true
-}
-
 // publish opens a stream, and waits for the answer of the broker. The error is retryable unless the API key is invalid.
 func (n *nodes) publish() (*stream, *Error) {
 	opened := n.open("Publish")
@@ -181,8 +96,8 @@ func (n *nodes) publish() (*stream, *Error) {
 		return opened, nil
 	}
 	err := opened.receive(&proto.PublishResponse{})
-	n.leave(opened)
-	if err == nil || !err.isRejected() && !err.Retryable() {
+	n.failOver(opened)
+	if err == nil || !err.isFatal() && !err.Retryable() {
 		return nil, &Error{Code: codes.Unavailable, message: fmt.Sprint("the node rejected the stream: ", err)}
 	}
 	return nil, err
@@ -195,7 +110,7 @@ func (n *nodes) call(
 	if _, err := protobuf.Marshal(request); err != nil {
 		return invalid("strings must be valid UTF-8: %v", err)
 	}
-	for retry := (delays{}); ; {
+	for retry := (backoff{}); ; {
 		target, connection, err := n.current()
 		if err != nil {
 			return err
@@ -205,7 +120,7 @@ func (n *nodes) call(
 		}
 		failure := errorOfCall(err)
 		if failure.Code == codes.Unavailable && ctx.Err() == nil {
-			n.leaveTarget(target)
+			n.failOverFrom(target)
 		}
 		if failure.cause = ctx.Err(); failure.cause != nil || !shouldRepeat(failure) {
 			return failure
@@ -220,12 +135,12 @@ func (n *nodes) call(
 }
 
 // delayAfter returns the delay before a call is repeated. It warns once if no broker is available for a second or two.
-func (n *nodes) delayAfter(failure *Error, retry *delays) time.Duration {
+func (n *nodes) delayAfter(failure *Error, retry *backoff) time.Duration {
 	if failure.RetryAfter > 0 {
-		return min(max(failure.RetryAfter, adviceMin), adviceMax)
+		return min(max(failure.RetryAfter, retryAfterMin), retryAfterMax)
 	}
 	delay := retry.next()
-	if retry.hasPeaked && failure.Code == codes.Unavailable {
+	if retry.justReachedMax && failure.Code == codes.Unavailable {
 		n.logger.Warn("No broker is available, retrying: " + failure.message)
 	}
 	return delay
@@ -273,12 +188,12 @@ func (n *nodes) current() (target string, connection *grpc.ClientConn, err error
 	return target, n.connections[target], nil
 }
 
-// leave lets new calls go to another node.
-func (n *nodes) leave(failed *stream) {
-	n.leaveTarget(failed.target)
+// failOver lets new calls go to another node.
+func (n *nodes) failOver(failed *stream) {
+	n.failOverFrom(failed.target)
 }
 
-func (n *nodes) leaveTarget(target string) {
+func (n *nodes) failOverFrom(target string) {
 	n.mutex.Lock()
 	defer n.mutex.Unlock()
 	if n.targets[0] == target {
@@ -304,38 +219,4 @@ func isClosed(channel <-chan struct{}) bool {
 	default:
 		return false
 	}
-}
-
-// parse returns HOST:PORT of each node, and whether they use TLS.
-func parse(addresses string) (targets []string, isSecure bool, err error) {
-	if strings.ContainsAny(addresses, "=;") {
-		return nil, false, fmt.Errorf("invalid address %q; cells are no longer supported: list the nodes of one cluster, "+
-			"separated by commas, and scale out with Raft groups", addresses)
-	}
-	scheme := "http"
-	for i, part := range strings.Split(addresses, ",") {
-		text := strings.TrimSpace(part)
-		if !strings.Contains(text, "://") {
-			text = scheme + "://" + text
-		}
-		address, err := url.Parse(text)
-		if err != nil || (address.Scheme != "http" && address.Scheme != "https") || address.Hostname() == "" ||
-			strings.Trim(address.Path, "/") != "" || address.RawQuery != "" || address.User != nil {
-			return nil, false, fmt.Errorf("invalid address %q; use http://HOST:PORT", part)
-		}
-		if i > 0 && address.Scheme != scheme {
-			return nil, false, fmt.Errorf(
-				"cannot mix http:// and https:// addresses: %s", addresses)
-		}
-		scheme = address.Scheme
-		port := address.Port()
-		if port == "" {
-			port = defaultPort
-		}
-		if number, err := strconv.ParseUint(port, 10, 16); err != nil || number == 0 {
-			return nil, false, fmt.Errorf("invalid address %q; use a port from 1 to 65535", part)
-		}
-		targets = append(targets, net.JoinHostPort(address.Hostname(), port))
-	}
-	return targets, scheme == "https", nil
 }

@@ -12,7 +12,7 @@ const isRunning = (value) =>
   ['Timeout', 'Immediate'].includes(value?.constructor?.name);
 
 /** Resolves to what a handler has returned. Throws if that shows that the job has failed, or has not run. */
-const finished = async (returned) => {
+const awaitResult = async (returned) => {
   const result = await returned;
   if (typeof result === 'function' || types.isGeneratorObject(result)) {
     throw new TypeError('The handler returned a function or a generator instead of running the job');
@@ -35,4 +35,4 @@ const finished = async (returned) => {
   return result;
 };
 
-module.exports = { finished };
+module.exports = { awaitResult };

@@ -10,7 +10,7 @@ from typing import NamedTuple
 
 from ._errors import BACKLOG_FULL, VezError
 from ._proto import service_pb2
-from ._publisher import Outcome, Publisher
+from ._publisher import Publisher, PublishFuture
 
 # The producer waits while the unconfirmed members exceed this size. Each counts with 2 KiB more than its own.
 _BUFFER_BYTES = 4 * 1024 * 1024
@@ -25,10 +25,10 @@ _FIRST_DELAY_SECONDS = 0.05
 
 class _Member(NamedTuple):
     message: service_pb2.NewMessage
-    rejected: Outcome | None = None  # Its last attempt.
+    rejected: PublishFuture | None = None  # Its last attempt.
 
 
-class Members:
+class MemberBuffer:
     """The unconfirmed members of one batch. They wait here, because in the publisher they would hold up other tenants.
 
     A thread for each queue sends one chunk at a time, which keeps the members in order.

@@ -14,31 +14,6 @@ const (
 	unknownTypesMax   = 1_000
 )
 
-// Handler processes jobs. Create one with [JobType.Handler], [Route], [JSON], [Returning] or [HandlerFunc].
-type Handler interface {
-	// Handle processes a job. Returning nil acks the message. An error is a failed attempt, unless it is or wraps a Verdict.
-	// The context ends when the handler should stop; see StopReason.
-	Handle(ctx context.Context, job *Job) error
-
-	// types returns the queue of each job type that the handler accepts. The empty type stands for all jobs.
-	types() (map[string]string, error)
-}
-
-// HandlerFunc is an untyped [Handler], which accepts every job.
-type HandlerFunc func(ctx context.Context, job *Job) error
-
-// Handle calls f.
-func (f HandlerFunc) Handle(ctx context.Context, job *Job) error {
-	return f(ctx, job)
-}
-
-func (f HandlerFunc) types() (map[string]string, error) {
-	if f == nil {
-		return nil, invalid("handler must not be nil")
-	}
-	return map[string]string{"": ""}, nil
-}
-
 // Route returns a handler that passes each job to the handler of its type. An untyped handler is the fallback for all other jobs.
 // [Client.Consume] rejects a route that is empty, or has two handlers for one type or two fallbacks.
 //

@@ -80,7 +80,7 @@ func (c *Client) Lookup(ctx context.Context, handle Handle, wait time.Duration) 
 		request := &proto.LookupRequest{Queue: key.Queue, Tenant: key.Tenant, UniqueKey: key.UniqueKey, WaitMs: uint32(millis(step))}
 		response := &proto.LookupResponse{}
 		limited, cancel := context.WithTimeout(ctx, min(c.options.Timeout, tenYears)+step)
-		err := c.nodes.call(limited, "VezService/Lookup", request, response, isHarmless)
+		err := c.nodes.call(limited, "VezService/Lookup", request, response, isTransient)
 		if cancel(); err != nil {
 			return Status{}, err
 		}
@@ -91,7 +91,7 @@ func (c *Client) Lookup(ctx context.Context, handle Handle, wait time.Duration) 
 		switch status.State {
 		case StateScheduled, StatePending, StateRunning, StateRetrying, StateWaitingForBatch, StateCancelling:
 			if time.Until(deadline) > 0 {
-				time.Sleep(firstDelay) // Keeps the loop from spinning if the broker does not wait.
+				time.Sleep(initialBackoff) // Keeps the loop from spinning if the broker does not wait.
 				wait = max(time.Until(deadline), 0)
 				continue
 			}

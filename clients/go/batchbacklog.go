@@ -17,14 +17,14 @@ func (b *backlog) accepted() {
 }
 
 // hold postpones a member whose tenant's backlog is full, and all later members.
-func (o *outbox) hold(member *Result, failure *Error, now time.Time) {
+func (s *queueSender) hold(member *Result, failure *Error, now time.Time) {
 	// The wait may outlast a retry key. Keep the key only while an unanswered attempt could still reach the broker.
-	if !member.isUnknown || member.first.end.Sub(now) < min(o.publisher.timeout, retryWindowMax)/2 {
+	if !member.isUnknown || member.first.end.Sub(now) < min(s.publisher.timeout, retryWindowMax)/2 {
 		member.first, member.isUnknown = nil, false
 	}
 	if b := member.backlog; !now.Before(b.retryAt) {
-		b.delay = max(min(2*b.delay, failure.RetryAfter, adviceMax), firstBacklogDelay)
+		b.delay = max(min(2*b.delay, failure.RetryAfter, retryAfterMax), firstBacklogDelay)
 		b.retryAt, b.failure = now.Add(b.delay), failure
-		time.AfterFunc(b.delay, o.wake)
+		time.AfterFunc(b.delay, s.wake)
 	}
 }
