@@ -77,17 +77,20 @@ record Packages(Path root, Path target, String version, String time) {
       }
       jar(artifact(repository, name, "-sources.jar"), sources);
       Path pages = empty("javadoc-" + module);
-      run(
-          "javadoc",
-          "-quiet",
-          "-notimestamp",
-          "-Xdoclint:none",
-          "--class-path=" + libraries,
-          "--source-path=" + sources,
-          "-subpackages",
-          "dev.vez",
-          "-d",
-          pages.toString());
+      List<String> arguments =
+          new ArrayList<>(
+              List.of(
+                  "-quiet",
+                  "-notimestamp",
+                  "-Xdoclint:none",
+                  "--class-path=" + libraries,
+                  "--source-path=" + sources,
+                  "-d",
+                  pages.toString()));
+      // The client's subpackages are internal.
+      arguments.addAll(
+          module.equals("client") ? List.of("dev.vez.client") : List.of("-subpackages", "dev.vez"));
+      run("javadoc", arguments.toArray(String[]::new));
       jar(artifact(repository, name, "-javadoc.jar"), pages);
     }
     server.addSelector(repository);

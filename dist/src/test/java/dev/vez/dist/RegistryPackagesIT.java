@@ -52,7 +52,8 @@ class RegistryPackagesIT {
     assertThat(list(client.resolve("vez-client-" + VERSION + "-sources.jar")))
         .contains("dev/vez/client/VezClient.java");
     assertThat(list(client.resolve("vez-client-" + VERSION + "-javadoc.jar")))
-        .contains("dev/vez/client/VezClient.html");
+        .contains("dev/vez/client/VezClient.html")
+        .doesNotContain("/internal/");
     assertThat(
             ModuleFinder.of(client.resolve("vez-client-" + VERSION + ".jar"))
                 .find("dev.vez.client"))

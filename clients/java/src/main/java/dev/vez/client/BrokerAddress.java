@@ -1,5 +1,6 @@
 package dev.vez.client;
 
+import dev.vez.client.internal.connection.NodeAddress;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.util.ArrayList;
@@ -102,14 +103,13 @@ public record BrokerAddress(String host, int port, boolean secure) {
     return host.matches("(?i)(.+\\.)?localhost\\.?|127(\\.\\d+){3}|[0:]+:0*1");
   }
 
-  /** Returns {@code host:port}. */
-  String authority() {
-    return (host.contains(":") ? "[" + host + "]" : host) + ":" + port;
+  NodeAddress node() {
+    return new NodeAddress(host, port);
   }
 
   /** Returns the address as a URL. */
   @Override
   public String toString() {
-    return (secure ? "https://" : "http://") + authority();
+    return (secure ? "https://" : "http://") + node().authority();
   }
 }

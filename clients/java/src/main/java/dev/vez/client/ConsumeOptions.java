@@ -1,5 +1,6 @@
 package dev.vez.client;
 
+import dev.vez.client.internal.Arguments;
 import java.time.Duration;
 import java.util.Objects;
 

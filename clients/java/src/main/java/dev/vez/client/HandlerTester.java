@@ -2,6 +2,9 @@ package dev.vez.client;
 
 import static dev.vez.protos.vez.v1.OnConflict.ON_CONFLICT_FAIL;
 
+import dev.vez.client.internal.Arguments;
+import dev.vez.client.internal.worker.JobState;
+import dev.vez.client.internal.worker.StopCause;
 import dev.vez.protos.vez.v1.NewMessage;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -92,8 +95,8 @@ public final class HandlerTester implements Publisher {
         Thread.currentThread().interrupt();
       }
       handler.handle(job);
-      var unused = job.effects().done(); // Checks the result.
-      checkConflicts(job.effects().messages());
+      var unused = job.output().done(); // Checks the result.
+      checkConflicts(job.output().messages());
       return new Outcome(job, null);
     } catch (Exception failure) {
       return new Outcome(job, failure);
@@ -105,12 +108,12 @@ public final class HandlerTester implements Publisher {
   }
 
   /** Throws if the broker would reject an ack because its messages conflict with each other. */
-  private static void checkConflicts(List<Effects.Added> messages) {
+  private static void checkConflicts(List<JobOutput.Added> messages) {
     record Key(String queue, String uniqueKey) {}
     record Kind(boolean isSchedule, boolean isBatch) {}
     Map<Key, Kind> kinds = new HashMap<>();
     Set<Key> skipped = new HashSet<>();
-    for (Effects.Added each : messages) {
+    for (JobOutput.Added each : messages) {
       NewMessage sent = each.encoded();
       Key key = new Key(each.message().queue(), sent.getUniqueKey());
       Key batch = new Key(sent.getBatch().getQueue(), sent.getBatch().getUniqueKey());
@@ -169,12 +172,12 @@ public final class HandlerTester implements Publisher {
           .setDropped(counts.dropped())
           .setAllSucceeded(counts.allSucceeded());
     }
-    Job job = new Job(delivery.build(), codec);
+    Job job = new Job(new JobState(delivery.build()), codec, Instrumentation.DEFAULT::addContext);
     if (progress != null) {
       job.setProgress(progress);
     }
     if (stopReason != null) {
-      job.stop(stopReason);
+      job.state().stop(StopCause.valueOf(stopReason.name()));
     }
     return job;
   }

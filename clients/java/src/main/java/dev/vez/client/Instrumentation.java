@@ -1,5 +1,9 @@
 package dev.vez.client;
 
+import dev.vez.client.internal.Arguments;
+import dev.vez.client.internal.telemetry.GlobalTelemetry;
+import dev.vez.client.internal.telemetry.OpenTelemetryAdapter;
+import dev.vez.client.internal.telemetry.Telemetry;
 import io.opentelemetry.api.OpenTelemetry;
 import java.util.ArrayList;
 import java.util.List;
@@ -8,7 +12,6 @@ import java.util.Objects;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Connects a client to the application's context and monitoring. Immutable.
@@ -25,7 +28,7 @@ public final class Instrumentation {
    * is one.
    */
   public static final Instrumentation DEFAULT =
-      new Instrumentation(List.of(), List.of(), Telemetry.global(), () -> {});
+      new Instrumentation(List.of(), List.of(), GlobalTelemetry.INSTANCE, () -> {});
 
   private final List<Middleware> middleware;
   private final List<Supplier<Map<String, String>>> headers;
@@ -106,7 +109,11 @@ public final class Instrumentation {
   List<CompletionStage<Published>> send(List<Message> messages, Publisher target) {
     beforePublish.run();
     return telemetry.send(
-        messages,
+        () ->
+            messages.stream()
+                .map(each -> new Telemetry.Labels(each.queue(), each.typeName(), each.tenantName()))
+                .toList(),
+        Published::id,
         () -> {
           // Two passes, so that nothing is sent if a supplier fails.
           List<Message> all = new ArrayList<>(messages);
@@ -117,23 +124,11 @@ public final class Instrumentation {
         });
   }
 
-  /** Runs a job with its middleware, span and log context. Returns null if it succeeds. */
-  Delivery.@Nullable Failure process(Delivery delivery, JobHandler handler) {
-    Job job = delivery.job();
-    job.instrumentWith(this);
-    JobLog.enter(job);
-    try {
-      return telemetry.process(
-          job,
-          () -> {
-            Delivery.Failure failure = delivery.run(MiddlewareCall.chain(middleware, handler));
-            if (failure != null) {
-              JobLog.handlerFailed(delivery, failure);
-            }
-            return failure;
-          });
-    } finally {
-      JobLog.exit();
-    }
+  List<Middleware> middleware() {
+    return middleware;
+  }
+
+  Telemetry telemetry() {
+    return telemetry;
   }
 }

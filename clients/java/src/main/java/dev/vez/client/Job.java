@@ -1,6 +1,9 @@
 package dev.vez.client;
 
 import com.google.protobuf.Timestamp;
+import dev.vez.client.internal.Arguments;
+import dev.vez.client.internal.Warnings;
+import dev.vez.client.internal.worker.JobState;
 import dev.vez.protos.vez.v1.BatchRef;
 import dev.vez.protos.vez.v1.MessageMetadata;
 import dev.vez.protos.vez.v1.NewMessage;
@@ -11,6 +14,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,26 +35,21 @@ public final class Job {
   private final dev.vez.protos.vez.v1.Message message;
   private final MessageMetadata metadata;
   private final dev.vez.protos.vez.v1.Delivery delivery;
-  private final Effects effects;
+  private final JobState state;
+  private final JobOutput output;
   private final JsonCodec codec;
 
-  /** Replaced by a copy for each change, because most jobs report nothing. */
-  private volatile Map<String, Long> used = Map.of();
+  /** Adds the context headers to the messages that the job publishes. */
+  private final UnaryOperator<Message> context;
 
-  private volatile @Nullable StopReason stopReason;
-
-  private volatile Instrumentation instrumentation = Instrumentation.DEFAULT;
-  private volatile boolean hasKnownType;
-  private volatile long timeoutMillis;
-  private volatile boolean isLastOfType;
-
-  Job(dev.vez.protos.vez.v1.Delivery delivery, JsonCodec codec) {
+  Job(JobState state, JsonCodec codec, UnaryOperator<Message> context) {
+    this.state = state;
+    this.delivery = state.delivery();
     this.message = delivery.getMessage();
     this.metadata = message.getMetadata();
-    this.delivery = delivery;
-    this.effects = new Effects(delivery.getKeepsResult(), delivery.getProgress(), codec);
+    this.output = new JobOutput(delivery.getKeepsResult(), codec);
     this.codec = codec;
-    this.timeoutMillis = delivery.getTimeoutMs();
+    this.context = context;
   }
 
   /** Returns the ID of the message, a UUID. Retries and redrives do not change it. */
@@ -68,7 +67,7 @@ public final class Job {
    * that the queue's script has chosen, else {@code default}.
    */
   public String tenant() {
-    return message.getTenant().isEmpty() ? metadata.getTenant() : message.getTenant();
+    return state.tenant();
   }
 
   /** Returns the name of the job type; empty for none. */
@@ -136,7 +135,7 @@ public final class Job {
 
   /** Returns whether the message becomes a dead letter if this attempt fails. */
   public boolean isLastAttempt() {
-    return delivery.getLastAttempt() || isLastOfType;
+    return state.isLastAttempt();
   }
 
   /** Returns when the broker accepted the message, by the broker's clock. */
@@ -160,12 +159,12 @@ public final class Job {
       if (Arguments.limitName("limit", limit).isEmpty()) {
         throw new IllegalArgumentException("limit must not be empty");
       }
-      Map<String, Long> changed = new HashMap<>(used);
+      Map<String, Long> changed = new HashMap<>(state.used());
       changed.put(limit, amount);
       Arguments.range("number of limits", changed.size(), 1, USED_LIMITS_MAX);
       int chars = changed.keySet().stream().mapToInt(String::length).sum();
       Arguments.range("length of all names", chars, 1, USED_CHARS_MAX);
-      used = Map.copyOf(changed);
+      state.setUsed(Map.copyOf(changed));
     } catch (IllegalArgumentException | NullPointerException invalid) {
       Warnings.log(
           "Queue %s: the usage of message %s was not reported: %s"
@@ -175,7 +174,7 @@ public final class Job {
 
   /** Returns the amounts that the handler has reported, by shared limit. */
   public Map<String, Long> used() {
-    return used;
+    return state.used();
   }
 
   /**
@@ -188,12 +187,12 @@ public final class Job {
    * @throws IllegalStateException if the job already has 1,024 messages, or its handler has ended
    */
   public void then(Message next) {
-    effects.add(List.of(added(next, ownBatch())));
+    output.add(List.of(added(next, ownBatch())));
   }
 
   /** Like {@link #then}, but the job's batch does not wait for the message. */
   public void thenOutsideBatch(Message next) {
-    effects.add(List.of(added(next, null)));
+    output.add(List.of(added(next, null)));
   }
 
   /** Like {@link #batch(Message, Duration, Batch.Members)} with {@link Batch#TIMEOUT}. */
@@ -208,36 +207,35 @@ public final class Job {
    */
   public <E extends Exception> void batch(
       Message followUp, Duration timeout, Batch.Members<E> members) throws E {
-    Effects.Added first = added(followUp.followUp(timeout), ownBatch());
+    JobOutput.Added first = added(followUp.followUp(timeout), ownBatch());
     BatchRef opened =
         BatchRef.newBuilder()
             .setQueue(followUp.queue())
             .setUniqueKey(first.encoded().getUniqueKey())
             .build();
-    Effects collected = new Effects(false, delivery.getProgress(), codec);
+    JobOutput collected = new JobOutput(false, codec);
     try {
       members.publishTo(member -> collected.add(List.of(added(member, opened))));
     } finally {
       collected.end();
     }
-    List<Effects.Added> all = new ArrayList<>(collected.messages());
-    all.add(0, new Effects.Added(followUp, first.encoded()));
-    effects.add(all);
+    List<JobOutput.Added> all = new ArrayList<>(collected.messages());
+    all.add(0, new JobOutput.Added(followUp, first.encoded()));
+    output.add(all);
   }
 
   private @Nullable BatchRef ownBatch() {
     return delivery.hasBatch() ? delivery.getBatch() : null;
   }
 
-  private Effects.Added added(Message next, @Nullable BatchRef batch) {
+  private JobOutput.Added added(Message next, @Nullable BatchRef batch) {
     // The broker copies the tenant from the job.
-    NewMessage.Builder encoded =
-        instrumentation.addContext(next).within(tenant(), codec).clearTenant();
+    NewMessage.Builder encoded = context.apply(next).within(tenant(), codec).clearTenant();
     // A schedule never ends, so the job's batch cannot wait for it.
     if (batch != null && !(encoded.hasRepeat() && batch.equals(delivery.getBatch()))) {
       encoded.setBatch(batch);
     }
-    return new Effects.Added(next, encoded.build());
+    return new JobOutput.Added(next, encoded.build());
   }
 
   /**
@@ -248,7 +246,7 @@ public final class Job {
    * @throws IllegalArgumentException if the value is not JSON of at most 1,024 bytes
    */
   public void setProgress(Object value) {
-    effects.progress(value);
+    state.setProgress(Payloads.encode("progress", value, codec, JobState.PROGRESS_BYTES_MAX));
   }
 
   /**
@@ -257,25 +255,20 @@ public final class Job {
    * @throws IllegalArgumentException if it is not JSON of this type
    */
   public <T> Optional<T> progress(Class<T> type) {
-    return Effects.decode("progress", effects.progress(), type, codec);
+    return Payloads.decodeOptional("progress", state.progress(), type, codec);
   }
 
-  void instrumentWith(Instrumentation ofClient) {
-    instrumentation = ofClient;
+  JobState state() {
+    return state;
   }
 
-  /** Returns whether the job has reached a handler of its type. */
-  boolean hasKnownType() {
-    return hasKnownType;
-  }
-
-  Effects effects() {
-    return effects;
+  JobOutput output() {
+    return output;
   }
 
   /** Returns why the job should stop; empty if it should continue. */
   public Optional<StopReason> stopReason() {
-    return Optional.ofNullable(stopReason);
+    return Optional.ofNullable(state.stopReason()).map(cause -> StopReason.valueOf(cause.name()));
   }
 
   /**
@@ -284,7 +277,7 @@ public final class Job {
    * @throws JobStoppedException if the job has a {@link #stopReason}
    */
   public void checkStop() {
-    StopReason reason = stopReason;
+    StopReason reason = stopReason().orElse(null);
     if (reason != null) {
       throw new JobStoppedException(reason);
     }
@@ -297,10 +290,6 @@ public final class Job {
         .formatted(id(), queue(), type(), tenant(), attempts());
   }
 
-  void stop(StopReason reason) {
-    stopReason = reason;
-  }
-
   /**
    * Applies the attempts and the timeout of the job's type. Returns false if one exceeds the
    * queue's.
@@ -308,11 +297,11 @@ public final class Job {
    * @throws Permanent if crashes or expired leases have used up the attempts
    */
   boolean limitTo(JobType type) {
-    hasKnownType = true;
+    state.markTypeKnown();
     long millis = type.timeoutSeconds() * 1_000L;
     boolean timeoutFits = delivery.getTimeoutMs() == 0 || millis <= delivery.getTimeoutMs();
     if (millis > 0 && timeoutFits) {
-      timeoutMillis = millis;
+      state.setTimeoutMillis(millis);
     }
     if (headers().containsKey("vez-attempts")) {
       return true; // A dead letter keeps its attempts.
@@ -323,23 +312,8 @@ public final class Job {
       if (attempts() >= max) {
         throw new Permanent("the job has used all " + max + " attempts of its type");
       }
-      isLastOfType = attempts() == max - 1;
+      state.setLastOfType(attempts() == max - 1);
     }
     return timeoutFits && attemptsFit;
-  }
-
-  /** Returns how long the handler may run; 0 for no limit. */
-  long timeoutMillis() {
-    return timeoutMillis;
-  }
-
-  /** Returns the verdict for the broker, which does not know the attempts of the job's type. */
-  @Nullable Verdict verdictFor(Delivery.Failure failure) {
-    Verdict verdict = failure.verdict();
-    boolean stays =
-        verdict instanceof Permanent
-            || verdict instanceof Snooze
-            || (verdict instanceof Pause pause && !pause.limit().isEmpty());
-    return isLastOfType && !stays ? new Permanent(failure.text(), failure.cause()) : verdict;
   }
 }

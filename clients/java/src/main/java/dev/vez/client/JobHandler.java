@@ -38,15 +38,15 @@ public interface JobHandler {
       if (result instanceof Exception failure) {
         throw failure;
       }
-      job.effects().result(result);
+      job.output().result(result);
     };
   }
 
   /** Like {@link #of}, with a result as for {@link #returning(WithResult)}. */
   static <T> JobHandler returning(Class<T> type, TypedWithResult<T> handler) {
     Objects.requireNonNull(handler, "handler");
-    return new Route(
-        Arguments.jobType(type), returning(job -> handler.handle(job, job.json(type))));
+    return new JobRouter(
+        Payloads.jobType(type), returning(job -> handler.handle(job, job.json(type))));
   }
 
   /**
@@ -57,7 +57,7 @@ public interface JobHandler {
    */
   static <T> JobHandler of(Class<T> type, Typed<T> handler) {
     Objects.requireNonNull(handler, "handler");
-    return new Route(Arguments.jobType(type), job -> handler.handle(job, job.json(type)));
+    return new JobRouter(Payloads.jobType(type), job -> handler.handle(job, job.json(type)));
   }
 
   /**
@@ -70,7 +70,7 @@ public interface JobHandler {
    *     ones
    */
   static JobHandler route(JobHandler... handlers) {
-    return new Route(List.of(handlers));
+    return new JobRouter(List.of(handlers));
   }
 
   /**

@@ -51,7 +51,7 @@ public final class JobStatus {
             .filter(each -> fields.getState().name().equals("JOB_STATE_" + each.name()))
             .findAny()
             .orElseThrow(
-                () -> Failures.invalidResponse("unknown result " + fields.getStateValue()));
+                () -> VezException.invalidResponse("unknown result " + fields.getStateValue()));
   }
 
   /** Returns the state. */
@@ -93,7 +93,7 @@ public final class JobStatus {
    * @throws IllegalArgumentException if it is not JSON of this type
    */
   public <T> Optional<T> progress(Class<T> type) {
-    return Effects.decode("progress", fields.getProgress(), type, codec);
+    return Payloads.decodeOptional("progress", fields.getProgress(), type, codec);
   }
 
   /**
@@ -102,7 +102,7 @@ public final class JobStatus {
    * @throws IllegalArgumentException if it is not JSON of this type
    */
   public <T> Optional<T> result(Class<T> type) {
-    return Effects.decode("result", fields.getResult(), type, codec);
+    return Payloads.decodeOptional("result", fields.getResult(), type, codec);
   }
 
   /** For the follow-up of a batch, returns the counts of its members. */

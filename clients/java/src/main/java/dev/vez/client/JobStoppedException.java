@@ -1,6 +1,6 @@
 package dev.vez.client;
 
-import java.util.Locale;
+import dev.vez.client.internal.worker.StopCause;
 
 /** Thrown by {@link Job#checkStop} to give up a job that should stop. */
 public final class JobStoppedException extends RuntimeException {
@@ -10,12 +10,8 @@ public final class JobStoppedException extends RuntimeException {
   private final StopReason reason;
 
   JobStoppedException(StopReason reason) {
-    super(textOf(reason));
+    super(StopCause.valueOf(reason.name()).text());
     this.reason = reason;
-  }
-
-  static String textOf(StopReason reason) {
-    return "the job was stopped: " + reason.name().toLowerCase(Locale.ROOT);
   }
 
   /** Returns why the job should stop. */

@@ -1,5 +1,7 @@
 package dev.vez.client;
 
+import dev.vez.client.internal.Arguments;
+
 /**
  * The limits of each lane of a queue; see {@link Settings#perLane}. Immutable: each method returns
  * a copy. By default, nothing is limited.

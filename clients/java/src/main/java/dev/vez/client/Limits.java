@@ -1,5 +1,7 @@
 package dev.vez.client;
 
+import dev.vez.client.internal.Arguments;
+
 /**
  * The limits of each tenant of a queue; see {@link Settings#perTenant}. Immutable: each method
  * returns a copy. By default, nothing is limited.

@@ -1,10 +1,12 @@
 package dev.vez.client;
 
-import static dev.vez.client.Arguments.KEY_BYTES_MAX;
+import static dev.vez.client.internal.Arguments.KEY_BYTES_MAX;
 import static dev.vez.protos.vez.v1.OnConflict.ON_CONFLICT_FAIL;
 import static dev.vez.protos.vez.v1.OnConflict.ON_CONFLICT_REPLACE;
 
 import com.google.protobuf.ByteString;
+import dev.vez.client.internal.Arguments;
+import dev.vez.client.internal.telemetry.GlobalTelemetry;
 import dev.vez.protos.vez.v1.NewMessage;
 import dev.vez.protos.vez.v1.Repeat;
 import java.nio.ByteBuffer;
@@ -65,7 +67,7 @@ public final class Message {
    */
   public static Message of(Object payload) {
     return of(
-        Arguments.jobType(Objects.requireNonNull(payload, "payload").getClass()).queue(), payload);
+        Payloads.jobType(Objects.requireNonNull(payload, "payload").getClass()).queue(), payload);
   }
 
   /**
@@ -95,7 +97,7 @@ public final class Message {
       Message message = new Message(queue, fields.build(), payload, null, false);
       return message.jobType() == null
           ? message
-          : message.typed(Arguments.jobType(payload.getClass()));
+          : message.typed(Payloads.jobType(payload.getClass()));
     }
     return encoded(queue, fields.build());
   }
@@ -279,7 +281,7 @@ public final class Message {
    * @throws VezException if a field is too large, or options conflict
    */
   public OutboxRow outboxRow() {
-    return Instrumentation.DEFAULT.addContext(this).outboxRow(JsonCodec.DEFAULT);
+    return withContext(GlobalTelemetry.INSTANCE.headers()).outboxRow(JsonCodec.DEFAULT);
   }
 
   OutboxRow outboxRow(JsonCodec codec) {
@@ -351,7 +353,7 @@ public final class Message {
       if (fields.getHeadersMap().keySet().stream().noneMatch("content-type"::equalsIgnoreCase)) {
         encoded.putHeaders("content-type", "application/json");
       }
-      encoded.setPayload(Arguments.json("payload", json, codec));
+      encoded.setPayload(Payloads.encode("payload", json, codec));
       if (type != null) {
         try {
           var unused = Payloads.decode(encoded.getPayload().toByteArray(), json.getClass(), codec);
@@ -427,13 +429,13 @@ public final class Message {
       problem = "maxDelay requires OnConflict.REPLACE";
     }
     if (problem != null) {
-      throw Failures.invalid(problem);
+      throw VezException.invalid(problem);
     }
   }
 
   private static void checkSize(String name, String unit, int size, int max) {
     if (size > max) {
-      throw Failures.invalid(
+      throw VezException.invalid(
           "%s must have at most %d %s, but has %d".formatted(name, max, unit, size));
     }
   }
@@ -473,18 +475,6 @@ public final class Message {
     return headers.isEmpty() || fields.hasRepeat()
         ? this
         : with(fields.toBuilder().putAllHeaders(headers).putAllHeaders(fields.getHeadersMap()));
-  }
-
-  PreparedMessage prepare(JsonCodec codec) {
-    NewMessage.Builder encoded = checked(codec);
-    if (encoded.getIdAsKey()) { // The handle cannot wait for the ID.
-      encoded.clearIdAsKey().setUniqueKey(UUID.randomUUID().toString());
-    }
-    Message ready = encoded(queue, encoded.build());
-    return new PreparedMessage(
-        deliverAt == null ? ready : ready.at(deliverAt),
-        new Published(
-            "", Published.Status.PENDING, queue, encoded.getTenant(), encoded.getUniqueKey()));
   }
 
   String typeName() {

@@ -1,5 +1,7 @@
 package dev.vez.client;
 
+import dev.vez.client.internal.Warnings;
+import dev.vez.client.internal.connection.RetryingCalls;
 import dev.vez.protos.vez.v1.BatchRef;
 import dev.vez.protos.vez.v1.CloseBatchRequest;
 import dev.vez.protos.vez.v1.NewMessage;
@@ -9,6 +11,7 @@ import java.util.UUID;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** A batch that a producer has opened. */
@@ -20,8 +23,9 @@ final class OpenBatch implements Batch {
 
   private record Member(CompletableFuture<Published> answer, int bytes) {}
 
-  private final VezClient client;
-  private final JsonCodec codec;
+  private final Supplier<Producer> producer;
+  private final RetryingCalls calls;
+  private final ClientOptions options;
   private final String tenant;
   private final BatchRef reference;
   private final boolean isSkipped;
@@ -33,9 +37,11 @@ final class OpenBatch implements Batch {
 
   private volatile boolean isFinished;
 
-  private OpenBatch(VezClient client, JsonCodec codec, Published followUp) {
-    this.client = client;
-    this.codec = codec;
+  private OpenBatch(
+      Supplier<Producer> producer, RetryingCalls calls, ClientOptions options, Published followUp) {
+    this.producer = producer;
+    this.calls = calls;
+    this.options = options;
     this.tenant = followUp.tenant();
     this.reference =
         BatchRef.newBuilder()
@@ -46,10 +52,20 @@ final class OpenBatch implements Batch {
     this.isSkipped = followUp.status() == Published.Status.SKIPPED;
   }
 
-  /** Opens a batch, lets the program publish its members, and closes or cancels it. */
+  /**
+   * Opens a batch, lets the program publish its members, and closes or cancels it.
+   *
+   * @param producer throws once the client is closed
+   */
   static <E extends Exception> Published run(
-      VezClient client, JsonCodec codec, Message followUp, Members<E> members) throws E {
-    Published opened = client.publish(followUp.idempotencyKey(UUID.randomUUID().toString()));
+      Supplier<Producer> producer,
+      RetryingCalls calls,
+      ClientOptions options,
+      Message followUp,
+      Members<E> members)
+      throws E {
+    Published opened =
+        producer.get().publish(followUp.idempotencyKey(UUID.randomUUID().toString()));
     if (opened.status() == Published.Status.DUPLICATE) { // Only a retry can have the same key.
       opened =
           new Published(
@@ -59,7 +75,7 @@ final class OpenBatch implements Batch {
               opened.tenant(),
               opened.uniqueKey());
     }
-    OpenBatch batch = new OpenBatch(client, codec, opened);
+    OpenBatch batch = new OpenBatch(producer, calls, options, opened);
     try {
       members.publishTo(batch);
       batch.finish();
@@ -79,14 +95,14 @@ final class OpenBatch implements Batch {
     }
     awaitMembers(UNANSWERED_MAX - 1);
     NewMessage encoded =
-        client
+        options
             .instrumentation()
             .addContext(member)
-            .within(tenant, codec)
+            .within(tenant, options.json())
             .setBatch(reference)
             .build();
     if (!isSkipped) {
-      var answer = client.builtIn().sender().send(Message.encoded(member.queue(), encoded));
+      var answer = producer.get().sendUninstrumented(Message.encoded(member.queue(), encoded));
       unanswered.add(new Member(answer.toCompletableFuture(), encoded.getSerializedSize()));
       unansweredBytes += encoded.getSerializedSize();
     }
@@ -127,7 +143,7 @@ final class OpenBatch implements Batch {
     if (!isSkipped) {
       var close =
           CloseBatchRequest.newBuilder().setBatch(reference).setTenant(tenant).setCancel(cancels);
-      var unused = client.calls().repeatable(VezServiceGrpc.getCloseBatchMethod(), close.build());
+      var unused = calls.idempotent(VezServiceGrpc.getCloseBatchMethod(), close.build());
     }
   }
 

@@ -1,5 +1,6 @@
 package dev.vez.client;
 
+import dev.vez.client.internal.worker.HandlerFailure;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -18,7 +19,7 @@ public record Outcome(Job job, @Nullable Throwable failure) {
 
   /** Returns the value of a {@linkplain JobHandler#returning handler}; null if there is none. */
   public @Nullable Object result() {
-    return isSuccess() ? job.effects().result() : null;
+    return isSuccess() ? job.output().result() : null;
   }
 
   /**
@@ -26,7 +27,7 @@ public record Outcome(Job job, @Nullable Throwable failure) {
    * they inherit; none after a failure.
    */
   public List<Message> published(String queue) {
-    return job.effects().messages().stream()
+    return job.output().messages().stream()
         .filter(each -> isSuccess() && each.message().queue().equals(queue))
         .map(each -> each.message().inheriting(job.lane()))
         .toList();
@@ -37,6 +38,12 @@ public record Outcome(Job job, @Nullable Throwable failure) {
    * the last attempt that a {@link JobType} allows is {@link Permanent}.
    */
   public @Nullable Verdict verdict() {
-    return failure == null ? null : job.verdictFor(Delivery.Failure.of(failure));
+    if (failure == null) {
+      return null;
+    }
+    HandlerFailure described = HandlerRunner.failureOf(failure);
+    return job.state().exhaustsAttempts(described)
+        ? new Permanent(described.text(), failure)
+        : HandlerRunner.verdictOf(failure);
   }
 }

@@ -1,5 +1,7 @@
 package dev.vez.client;
 
+import dev.vez.client.internal.Arguments;
+import dev.vez.client.internal.RetryAfterHeader;
 import dev.vez.protos.vez.v1.Nack;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;

@@ -1,21 +1,70 @@
 package dev.vez.client;
 
+import com.google.protobuf.ByteString;
+import dev.vez.client.internal.Arguments;
 import java.lang.reflect.RecordComponent;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Decodes and validates JSON payloads. Errors name fields, but never contain their values. */
+/** Encodes, decodes and validates payloads and other JSON values. */
 final class Payloads {
 
   private Payloads() {}
 
-  /** See {@link Job#json}. */
+  /** Returns the job type of a class if it has a valid one. */
+  static JobType jobType(Class<?> payload) {
+    JobType type = payload.getAnnotation(JobType.class);
+    if (type == null) {
+      throw new IllegalArgumentException(
+          payload.getName()
+              + " has no @JobType. Annotate the class, or use Message.of(queue, payload) and an untyped handler");
+    }
+    Arguments.typeName(type.name());
+    Arguments.count("maxAttempts", type.maxAttempts());
+    Arguments.count("timeoutSeconds", type.timeoutSeconds());
+    return type;
+  }
+
+  /** Returns a value as JSON. */
+  static ByteString encode(String name, Object value, JsonCodec codec) {
+    String type = Objects.requireNonNull(value, name).getClass().getName();
+    try {
+      return ByteString.copyFrom(codec.encode(value));
+    } catch (Exception e) {
+      throw new IllegalArgumentException(
+          name + ": cannot encode a " + type + " as JSON: " + e.getMessage(), e);
+    }
+  }
+
+  /** Returns a value as JSON of limited size. */
+  static ByteString encode(String name, Object value, JsonCodec codec, int bytesMax) {
+    ByteString json = encode(name, value, codec);
+    if (json.size() > bytesMax) {
+      throw new IllegalArgumentException(
+          "%s must be at most %d bytes of JSON, but is %d".formatted(name, bytesMax, json.size()));
+    }
+    return json;
+  }
+
+  /** Decodes a progress or a result, which may be absent. */
+  static <T> Optional<T> decodeOptional(
+      String name, ByteString json, Class<T> type, JsonCodec codec) {
+    try {
+      return Optional.ofNullable(json.isEmpty() ? null : codec.decode(json.toByteArray(), type));
+    } catch (Exception e) {
+      throw new IllegalArgumentException(
+          "cannot decode the " + name + " as " + type.getName() + ": " + e.getMessage(), e);
+    }
+  }
+
+  /** See {@link Job#json}. Errors name fields, but never contain their values. */
   static <T> T decode(byte[] json, Class<T> type, JsonCodec codec) {
     try {
       T value = codec.decode(json, type);

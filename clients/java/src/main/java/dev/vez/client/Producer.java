@@ -1,5 +1,8 @@
 package dev.vez.client;
 
+import dev.vez.client.internal.publisher.MessageSender;
+import dev.vez.client.internal.publisher.PublishWarnings;
+import dev.vez.client.internal.publisher.SenderOptions;
 import io.grpc.ManagedChannel;
 import java.util.List;
 import java.util.Objects;
@@ -43,22 +46,42 @@ public final class Producer implements Publisher, AutoCloseable {
 
   private final JsonCodec codec;
   private final Instrumentation instrumentation;
-  private final Warnings warnings;
+  private final PublishWarnings warnings;
   private final MessageSender sender;
 
   Producer(
-      ManagedChannel channel, ProducerOptions options, ClientOptions client, Warnings warnings) {
+      ManagedChannel channel,
+      ProducerOptions options,
+      ClientOptions client,
+      PublishWarnings warnings) {
     this.codec = client.json();
     this.instrumentation = client.instrumentation();
     this.warnings = warnings;
-    this.sender = new MessageSender(channel, options, codec, warnings);
+    this.sender =
+        new MessageSender(
+            channel,
+            new SenderOptions(
+                options.timeout(),
+                options.isIdempotent(),
+                options.requestsInFlight(),
+                options.unansweredMessages()),
+            warnings);
   }
 
   @Override
   public CompletionStage<Published> send(Message message) {
     return instrumentation
-        .send(List.of(Objects.requireNonNull(message, "message")), sender::send)
+        .send(List.of(Objects.requireNonNull(message, "message")), this::sendUninstrumented)
         .get(0);
+  }
+
+  /** Sends a message as it is, without context headers or a span. */
+  CompletionStage<Published> sendUninstrumented(Message message) {
+    String queue = message.queue();
+    String tenant = message.tenantName();
+    return VezException.translate(sender.send(queue, message.encode(codec), message.deliveryTime()))
+        .minimalCompletionStage()
+        .thenApply(result -> Published.of(result, queue, tenant));
   }
 
   MessageSender sender() {
@@ -67,7 +90,8 @@ public final class Producer implements Publisher, AutoCloseable {
 
   @Override
   public List<Published> publishAll(List<Message> messages) {
-    return Published.awaitAll(instrumentation.send(Message.checked(messages, codec), sender::send));
+    return Published.awaitAll(
+        instrumentation.send(Message.checked(messages, codec), this::sendUninstrumented));
   }
 
   /**

@@ -1,5 +1,6 @@
 package dev.vez.client;
 
+import dev.vez.protos.vez.v1.PublishResult;
 import java.util.List;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
@@ -28,6 +29,19 @@ public record Published(String id, Status status, String queue, String tenant, S
     REPLACED,
     /** The message waits for a commit or in an outbox, so the ID is empty. */
     PENDING
+  }
+
+  static Published of(PublishResult result, String queue, String tenant) {
+    Status status =
+        switch (result.getStatus()) {
+          case PUBLISH_STATUS_CREATED -> Status.CREATED;
+          case PUBLISH_STATUS_DUPLICATE -> Status.DUPLICATE;
+          case PUBLISH_STATUS_SKIPPED -> Status.SKIPPED;
+          case PUBLISH_STATUS_REPLACED -> Status.REPLACED;
+          case PUBLISH_STATUS_UNSPECIFIED, UNRECOGNIZED ->
+              throw VezException.invalidResponse("unknown result");
+        };
+    return new Published(result.getMessageId(), status, queue, tenant, result.getUniqueKey());
   }
 
   String requiredKey() {

@@ -1,5 +1,11 @@
 package dev.vez.client;
 
+import dev.vez.client.internal.Environment;
+import dev.vez.client.internal.PackagedBroker;
+import dev.vez.client.internal.Threads;
+import dev.vez.client.internal.connection.RetryingCalls;
+import dev.vez.client.internal.worker.Delivery;
+import dev.vez.client.internal.worker.HandlerFailure;
 import dev.vez.protos.vez.v1.ExplainRequest;
 import dev.vez.protos.vez.v1.ReceiveRequest;
 import dev.vez.protos.vez.v1.SettleRequest;
@@ -29,13 +35,13 @@ public final class TemporaryBroker implements AutoCloseable {
   private final Process process;
   private final String address;
   private final VezClient client;
-  private final JsonCodec codec;
+  private final ClientOptions options;
 
   private TemporaryBroker(Process process, String address, ClientOptions options) {
     this.process = process;
     this.address = address;
     this.client = VezClient.of(BrokerAddress.parse(address), options);
-    this.codec = options.json();
+    this.options = options;
   }
 
   /**
@@ -51,7 +57,7 @@ public final class TemporaryBroker implements AutoCloseable {
 
   /** Like {@link #start()}, with options for its {@link #client}, such as a codec. */
   public static TemporaryBroker start(ClientOptions options) {
-    String program = VezClient.variable("VEZ", "");
+    String program = Environment.variable("VEZ", "");
     return start(program.isEmpty() ? PackagedBroker.program().orElse("vez") : program, options);
   }
 
@@ -73,7 +79,7 @@ public final class TemporaryBroker implements AutoCloseable {
     try {
       String address =
           CompletableFuture.supplyAsync(
-                  () -> readAddress(process), task -> VezClient.daemon(task, "vez-start").start())
+                  () -> readAddress(process), task -> Threads.daemon(task, "vez-start").start())
               .orTimeout(START_SECONDS, TimeUnit.SECONDS)
               .join();
       return new TemporaryBroker(process, address, options);
@@ -121,21 +127,24 @@ public final class TemporaryBroker implements AutoCloseable {
   public List<Outcome> drain(String queue, JobHandler handler) {
     ReceiveRequest receive = ReceiveRequest.newBuilder().setQueue(queue).build();
     ExplainRequest explain = ExplainRequest.newBuilder().setQueue(queue).build();
-    Calls calls = client.calls();
+    RetryingCalls calls = client.calls();
+    HandlerRunner runner = new HandlerRunner(handler, options);
     List<Outcome> outcomes = new ArrayList<>();
     while (true) {
-      var received = calls.once(VezServiceGrpc.getReceiveMethod(), receive);
+      var received = calls.atMostOnce(VezServiceGrpc.getReceiveMethod(), receive);
       if (received.getDeliveriesCount() == 0) {
-        if (calls.repeatable(VezAdminGrpc.getExplainMethod(), explain).getWorkersWanted() == 0) {
+        if (calls.idempotent(VezAdminGrpc.getExplainMethod(), explain).getWorkersWanted() == 0) {
           return outcomes;
         }
         continue;
       }
-      Delivery delivery = new Delivery(received.getDeliveries(0), codec, System.nanoTime());
-      Delivery.Failure failure = client.instrumentation().process(delivery, handler);
+      Delivery delivery = new Delivery(received.getDeliveries(0), System.nanoTime());
+      Job job = runner.jobOf(delivery);
+      HandlerFailure failure = runner.run(delivery, job);
       SettleRequest.Builder settle = SettleRequest.newBuilder().setQueue(queue);
       delivery.settle(failure).addTo(settle);
-      SettleResponse answer = calls.once(VezServiceGrpc.getSettleMessagesMethod(), settle.build());
+      SettleResponse answer =
+          calls.atMostOnce(VezServiceGrpc.getSettleMessagesMethod(), settle.build());
       if (failure != null && failure.cause() instanceof Error error) {
         throw error;
       }
@@ -143,7 +152,7 @@ public final class TemporaryBroker implements AutoCloseable {
           && !answer.getResultsList().contains(SettleStatus.SETTLE_STATUS_CANCELLED)) {
         throw new IllegalStateException("Cannot settle message " + delivery.id() + ": " + answer);
       }
-      outcomes.add(new Outcome(delivery.job(), failure == null ? null : failure.cause()));
+      outcomes.add(new Outcome(job, failure == null ? null : failure.cause()));
     }
   }
 

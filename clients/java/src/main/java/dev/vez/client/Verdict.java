@@ -1,5 +1,6 @@
 package dev.vez.client;
 
+import dev.vez.client.internal.Warnings;
 import dev.vez.protos.vez.v1.Nack;
 import java.time.Duration;
 import java.util.Objects;
@@ -33,6 +34,13 @@ public abstract sealed class Verdict extends RuntimeException
       return DURATION_MAX;
     }
     return duration.isNegative() ? Duration.ZERO : duration;
+  }
+
+  /** Returns a nack that has only this verdict. */
+  final Nack toNack() {
+    Nack.Builder nack = Nack.newBuilder();
+    addTo(nack);
+    return nack.build();
   }
 
   abstract void addTo(Nack.Builder nack);

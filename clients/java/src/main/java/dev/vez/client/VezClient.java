@@ -1,5 +1,17 @@
 package dev.vez.client;
 
+import dev.vez.client.internal.Arguments;
+import dev.vez.client.internal.Environment;
+import dev.vez.client.internal.Threads;
+import dev.vez.client.internal.Warnings;
+import dev.vez.client.internal.connection.AdminChannel;
+import dev.vez.client.internal.connection.CallException;
+import dev.vez.client.internal.connection.Channels;
+import dev.vez.client.internal.connection.RetryingCalls;
+import dev.vez.client.internal.publisher.PublishWarnings;
+import dev.vez.client.internal.worker.Subscriber;
+import dev.vez.client.internal.worker.SubscriberOptions;
+import dev.vez.client.internal.worker.Worker;
 import dev.vez.protos.vez.v1.CancelAllRequest;
 import dev.vez.protos.vez.v1.CancelRequest;
 import dev.vez.protos.vez.v1.DeclareRequest;
@@ -9,35 +21,18 @@ import dev.vez.protos.vez.v1.NewMessage;
 import dev.vez.protos.vez.v1.Target;
 import dev.vez.protos.vez.v1.VezAdminGrpc;
 import dev.vez.protos.vez.v1.VezServiceGrpc;
-import dev.vez.protos.vez.v1.WorkerInfo;
 import io.grpc.Channel;
 import io.grpc.ChannelCredentials;
-import io.grpc.ClientInterceptor;
-import io.grpc.ConnectivityState;
-import io.grpc.Grpc;
 import io.grpc.InsecureChannelCredentials;
-import io.grpc.LoadBalancerRegistry;
 import io.grpc.ManagedChannel;
 import io.grpc.ManagedChannelBuilder;
-import io.grpc.Metadata;
-import io.grpc.NameResolverRegistry;
-import io.grpc.stub.MetadataUtils;
-import java.net.ConnectException;
-import java.net.InetAddress;
-import java.net.UnknownHostException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.Executor;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
-import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
@@ -67,87 +62,38 @@ import org.jspecify.annotations.Nullable;
  */
 public final class VezClient implements Publisher, AutoCloseable {
 
-  private static final long CLOSE_WAIT_SECONDS = 2;
-
-  private static final String VERSION = "vez-java/1.0.0-rc.1";
-
   /** The broker waits at most this long for a job to end. */
   private static final long WAIT_NANOS_MAX = TimeUnit.SECONDS.toNanos(20);
 
   /** Keeps a lookup from spinning if the broker does not wait. */
   private static final long LOOKUP_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
-  /**
-   * Time without traffic after which the client pings the node. Otherwise, consumers would never
-   * notice that the node hangs, or has lost its power or its network. gRPC allows no shorter time.
-   */
-  private static final long PING_SECONDS = 10;
-
-  /** A node that does not answer in this time is replaced by another. */
-  private static final long PING_TIMEOUT_SECONDS = 10;
-
-  private static final Metadata.Key<String> AUTHORIZATION =
-      Metadata.Key.of("authorization", Metadata.ASCII_STRING_MARSHALLER);
-
-  static {
-    LoadBalancerRegistry.getDefaultRegistry().register(new FirstToAnswer.Provider());
-  }
-
   private final ManagedChannel channel;
-  private final Calls calls;
-  private final ExecutorService handlers;
-  private final ScheduledExecutorService timer;
-
+  private final RetryingCalls calls;
+  private final Worker worker;
   private final ClientOptions options;
-  private final Warnings warnings = new Warnings();
-  private final Thread shutdownHook = new Thread(this::beforeExit, "vez-shutdown");
+  private final PublishWarnings warnings = new PublishWarnings();
+  private final Thread shutdownHook = new Thread(this::drainOnShutdown, "vez-shutdown");
 
-  // What has not ended yet.
+  /** The producers that have not ended yet. */
   private final Set<Producer> producers = ConcurrentHashMap.newKeySet();
-  private final Set<Subscriber> subscribers = ConcurrentHashMap.newKeySet();
-
-  /** Completes when the client is closed, or with the first failure of a consumer. */
-  private final CompletableFuture<Void> ended = new CompletableFuture<>();
 
   /** Started with the first message. Set under the lock of {@link #producers}. */
-  private volatile @Nullable Producer builtIn;
+  private volatile @Nullable Producer defaultProducer;
 
-  private volatile boolean hasConsumed;
   private volatile boolean isClosed;
 
   /** Creates a client over an existing channel. */
   VezClient(ManagedChannel channel, ClientOptions options) {
     this.channel = channel;
-    this.calls = new Calls(channel, options.timeout());
+    this.calls = new RetryingCalls(channel, options.timeout(), VezException::from);
     this.options = options;
-    this.handlers = newHandlers();
-    this.timer = Executors.newSingleThreadScheduledExecutor(task -> daemon(task, "vez-timer"));
+    this.worker = new Worker(channel, options.workerName());
     try {
       Runtime.getRuntime().addShutdownHook(shutdownHook);
     } catch (IllegalStateException exiting) {
       // A shutdown hook of the program has created this client, and must close it.
     }
-  }
-
-  /**
-   * Virtual threads are cheap to wake. Before Java 24, synchronized blocks can pin their carriers.
-   */
-  private static ExecutorService newHandlers() {
-    if (Runtime.version().feature() < 24) {
-      return Executors.newCachedThreadPool(task -> daemon(task, "vez-handler"));
-    }
-    try { // The client is compiled for Java 17.
-      return (ExecutorService)
-          Executors.class.getMethod("newVirtualThreadPerTaskExecutor").invoke(null);
-    } catch (ReflectiveOperationException e) {
-      throw new LinkageError("Cannot create virtual threads", e);
-    }
-  }
-
-  static Thread daemon(Runnable task, String name) {
-    Thread thread = new Thread(task, name);
-    thread.setDaemon(true);
-    return thread;
   }
 
   /** Like {@link #fromEnvironment(ClientOptions)}, with the default options. */
@@ -165,20 +111,17 @@ public final class VezClient implements Publisher, AutoCloseable {
    */
   public static VezClient fromEnvironment(ClientOptions options) {
     List<BrokerAddress> addresses =
-        BrokerAddress.parseAll(variable("VEZ_ADDR", "http://localhost:5555"));
+        BrokerAddress.parseAll(Environment.variable("VEZ_ADDR", "http://localhost:5555"));
     ClientOptions all =
-        options.apiKey().isEmpty() ? options.withApiKey(variable("VEZ_API_KEY", "")) : options;
-    String authorities = variable("VEZ_TLS_CA_CERT", "");
+        options.apiKey().isEmpty()
+            ? options.withApiKey(Environment.variable("VEZ_API_KEY", ""))
+            : options;
+    String authorities = Environment.variable("VEZ_TLS_CA_CERT", "");
     TlsOptions tls = Objects.requireNonNullElse(all.tls(), TlsOptions.DEFAULT);
     if (tls.caCertificates() == null && addresses.get(0).secure() && !authorities.isEmpty()) {
       all = all.withTls(new TlsOptions(Path.of(authorities), tls.certificate(), tls.key()));
     }
     return of(addresses, all);
-  }
-
-  static String variable(String name, String otherwise) {
-    String value = System.getenv().getOrDefault(name, "");
-    return value.isEmpty() ? otherwise : value;
   }
 
   /** Creates a client of the broker at {@code address}, with the default options. */
@@ -213,16 +156,11 @@ public final class VezClient implements Publisher, AutoCloseable {
   }
 
   static ManagedChannelBuilder<?> channel(List<BrokerAddress> addresses, ClientOptions options) {
-    NameResolverRegistry names = new NameResolverRegistry();
-    names.register(new NodeResolver.Provider(addresses.stream().distinct().toList()));
-    return Grpc.newChannelBuilder("vez:///", credentials(addresses.get(0), options), names)
-        .defaultLoadBalancingPolicy(FirstToAnswer.Provider.POLICY)
-        .intercept(interceptors(options.apiKey()))
-        .directExecutor()
-        .maxInboundMessageSize(options.maxMessageBytes())
-        .keepAliveTime(PING_SECONDS, TimeUnit.SECONDS)
-        .keepAliveTimeout(PING_TIMEOUT_SECONDS, TimeUnit.SECONDS)
-        .keepAliveWithoutCalls(true);
+    return Channels.builder(
+        addresses.stream().map(BrokerAddress::node).toList(),
+        credentials(addresses.get(0), options),
+        options.apiKey(),
+        options.maxMessageBytes());
   }
 
   private static ChannelCredentials credentials(BrokerAddress address, ClientOptions options) {
@@ -235,39 +173,13 @@ public final class VezClient implements Publisher, AutoCloseable {
     return tls.credentials();
   }
 
-  /** Adds the token to each call. */
-  private static List<ClientInterceptor> interceptors(String apiKey) {
-    if (apiKey.isEmpty()) {
-      return List.of();
-    }
-    Metadata headers = new Metadata();
-    headers.put(AUTHORIZATION, "Bearer " + apiKey);
-    return List.of(MetadataUtils.newAttachHeadersInterceptor(headers));
-  }
-
   /**
    * Connects without making a call, to find out early whether the broker can be reached.
    *
    * @return fails with UNAVAILABLE if the first attempt fails or exceeds the connect timeout
    */
   public CompletionStage<Void> connect() {
-    CompletableFuture<Void> connected = new CompletableFuture<>();
-    watch(channel, connected);
-    return connected
-        .orTimeout(Arguments.nanos(options.connectTimeout()), TimeUnit.NANOSECONDS)
-        .exceptionallyCompose(
-            cause -> CompletableFuture.failedFuture(Failures.unreachable(channel, cause)));
-  }
-
-  private static void watch(ManagedChannel channel, CompletableFuture<Void> connected) {
-    ConnectivityState state = channel.getState(true);
-    switch (state) {
-      case READY -> connected.complete(null);
-      case TRANSIENT_FAILURE, SHUTDOWN ->
-          connected.completeExceptionally(new ConnectException(state.name()));
-      case IDLE, CONNECTING ->
-          channel.notifyWhenStateChanged(state, () -> watch(channel, connected));
-    }
+    return VezException.translate(Channels.connect(channel, options.connectTimeout()));
   }
 
   /**
@@ -284,7 +196,7 @@ public final class VezClient implements Publisher, AutoCloseable {
     return type.cast(channel);
   }
 
-  Calls calls() {
+  RetryingCalls calls() {
     return calls;
   }
 
@@ -337,12 +249,12 @@ public final class VezClient implements Publisher, AutoCloseable {
     for (int i = 0; i < schedules.size(); i++) {
       NewMessage encoded = schedules.get(i).checked(options.json()).build();
       if (!schedules.get(i).queue().equals(queue) || !encoded.hasRepeat()) {
-        throw Failures.invalid(
+        throw VezException.invalid(
             "schedules[%d] must be a message for queue %s with cron or every".formatted(i, queue));
       }
       request.addSchedules(encoded);
     }
-    var unused = calls.repeatable(VezAdminGrpc.getDeclareSchedulesMethod(), request.build());
+    var unused = calls.idempotent(VezAdminGrpc.getDeclareSchedulesMethod(), request.build());
   }
 
   private static Target.Builder target(String queue) {
@@ -357,7 +269,7 @@ public final class VezClient implements Publisher, AutoCloseable {
 
   private void declare(String subject, DeclareRequest.Builder request) {
     List<String> hidden =
-        calls.repeatable(VezAdminGrpc.getDeclareMethod(), request.build()).getHiddenList();
+        calls.idempotent(VezAdminGrpc.getDeclareMethod(), request.build()).getHiddenList();
     if (request.hasSettings() && !hidden.isEmpty()) {
       Warnings.log(
           "%s: an operator has overridden %s, so the declared values do not apply until the"
@@ -370,18 +282,18 @@ public final class VezClient implements Publisher, AutoCloseable {
 
   @Override
   public CompletionStage<Published> send(Message message) {
-    return builtIn().send(message);
+    return defaultProducer().send(message);
   }
 
-  Producer builtIn() {
+  private Producer defaultProducer() {
     checkOpen();
-    Producer producer = builtIn;
-    return producer == null ? startBuiltIn() : producer;
+    Producer producer = defaultProducer;
+    return producer == null ? startDefaultProducer() : producer;
   }
 
   @Override
   public List<Published> publishAll(List<Message> messages) {
-    return builtIn().publishAll(messages);
+    return defaultProducer().publishAll(messages);
   }
 
   /**
@@ -397,23 +309,19 @@ public final class VezClient implements Publisher, AutoCloseable {
    * client's current headers. Throws like {@link Message#outboxRow}. Does not contact the broker.
    */
   public PreparedMessage prepare(Message message) {
-    return options.instrumentation().addHeaders(message).prepare(options.json());
+    return PreparedMessage.of(options.instrumentation().addHeaders(message), options.json());
   }
 
-  Instrumentation instrumentation() {
-    return options.instrumentation();
-  }
-
-  private Producer startBuiltIn() {
+  private Producer startDefaultProducer() {
     synchronized (producers) {
-      Producer producer = builtIn;
+      Producer producer = defaultProducer;
       if (producer == null) {
         producer =
             producer(
                 ProducerOptions.DEFAULT
                     .withTimeout(options.timeout())
                     .withIdempotency(options.isIdempotent()));
-        builtIn = producer;
+        defaultProducer = producer;
       }
       return producer;
     }
@@ -421,7 +329,7 @@ public final class VezClient implements Publisher, AutoCloseable {
 
   /** Waits until every message of {@link #send} has succeeded or failed. */
   public void flush() {
-    Producer producer = builtIn;
+    Producer producer = defaultProducer;
     if (producer != null) {
       producer.flush();
     }
@@ -461,7 +369,8 @@ public final class VezClient implements Publisher, AutoCloseable {
   public <E extends Exception> Published batch(
       Message followUp, Duration timeout, Batch.Members<E> members) throws E {
     Objects.requireNonNull(members, "members");
-    return OpenBatch.run(this, options.json(), followUp.followUp(timeout), members);
+    return OpenBatch.run(
+        this::defaultProducer, calls, options, followUp.followUp(timeout), members);
   }
 
   /** Like {@link #lookup(Published, Duration)}, without waiting. */
@@ -502,7 +411,7 @@ public final class VezClient implements Publisher, AutoCloseable {
       request.setWaitMs((int) Arguments.millis(step));
       JobStatus status =
           new JobStatus(
-              calls.waiting(step).repeatable(VezServiceGrpc.getLookupMethod(), request.build()),
+              calls.waiting(step).idempotent(VezServiceGrpc.getLookupMethod(), request.build()),
               options.json());
       left = deadline - System.nanoTime();
       if (!status.isUnfinished() || left <= 0) {
@@ -542,16 +451,16 @@ public final class VezClient implements Publisher, AutoCloseable {
             .setTenant(Arguments.text("tenant", tenant))
             .addUniqueKeys(Arguments.text("uniqueKey", uniqueKey))
             .build();
-    var results = calls.repeatable(VezServiceGrpc.getCancelMethod(), request).getResultsList();
+    var results = calls.idempotent(VezServiceGrpc.getCancelMethod(), request).getResultsList();
     if (results.isEmpty()) {
-      throw Failures.invalidResponse("no result");
+      throw VezException.invalidResponse("no result");
     }
     return switch (results.get(0)) {
       case CANCEL_RESULT_CANCELLED -> CancelResult.CANCELLED;
       case CANCEL_RESULT_RUNNING -> CancelResult.RUNNING;
       case CANCEL_RESULT_NOT_FOUND -> CancelResult.NOT_FOUND;
       case CANCEL_RESULT_UNSPECIFIED, UNRECOGNIZED ->
-          throw Failures.invalidResponse("unknown result");
+          throw VezException.invalidResponse("unknown result");
     };
   }
 
@@ -603,43 +512,30 @@ public final class VezClient implements Publisher, AutoCloseable {
     Arguments.text("queue", queue);
     Objects.requireNonNull(handler, "handler");
     checkOpen();
-    if (handler instanceof Route route) {
-      route.warnOfOtherQueues(queue);
+    if (handler instanceof JobRouter router) {
+      router.warnOfOtherQueues(queue);
     }
-    hasConsumed = true;
-    WorkerInfo worker =
-        WorkerInfo.newBuilder()
-            .setName(
-                options.workerName().isEmpty()
-                    ? host() + ":" + ProcessHandle.current().pid()
-                    : options.workerName())
-            .setConcurrency(consumeOptions.concurrency())
-            .setClient(VERSION)
-            .build();
     Subscriber subscriber =
-        new Subscriber(channel, queue, worker, consumeOptions, handler, options, handlers, timer);
-    subscribers.add(subscriber);
-    var unused =
-        subscriber
-            .ended()
-            .whenComplete(
-                (end, failure) -> {
-                  if (failure != null) {
-                    ended.completeExceptionally(failure);
-                  }
-                  subscribers.remove(subscriber);
-                });
-    subscriber.start();
-    return subscriber;
-  }
+        worker.subscribe(
+            queue,
+            new SubscriberOptions(
+                consumeOptions.concurrency(),
+                consumeOptions.prefetch(),
+                consumeOptions.maxJobs(),
+                consumeOptions.shutdownTimeout(),
+                options.timeout()),
+            new HandlerRunner(handler, options));
+    return new Consumer() {
+      @Override
+      public CompletionStage<Void> ended() {
+        return VezException.translate(subscriber.ended()).minimalCompletionStage();
+      }
 
-  private static String host() {
-    try { // The variable saves a DNS query.
-      String name = variable("HOSTNAME", "");
-      return name.isEmpty() ? InetAddress.getLocalHost().getHostName() : name;
-    } catch (UnknownHostException e) {
-      return "localhost";
-    }
+      @Override
+      public void close() {
+        subscriber.close();
+      }
+    };
   }
 
   /**
@@ -650,21 +546,10 @@ public final class VezClient implements Publisher, AutoCloseable {
    *     was revoked. The other consumers continue until the client is closed
    */
   public void run() {
-    if (!hasConsumed) {
-      Warnings.log("run() was called before consume(), so this worker has no queue to consume yet");
-    }
     try {
-      do {
-        CompletableFuture<?>[] all =
-            subscribers.stream()
-                .map(each -> each.ended().toCompletableFuture())
-                .toArray(CompletableFuture<?>[]::new);
-        Object unused = CompletableFuture.anyOf(ended, CompletableFuture.allOf(all)).get();
-      } while (!subscribers.isEmpty() && !ended.isDone());
-    } catch (ExecutionException e) {
-      throw e.getCause() instanceof VezException known ? known : new IllegalStateException(e);
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
+      worker.await();
+    } catch (CallException failure) {
+      throw VezException.from(failure);
     }
   }
 
@@ -674,38 +559,21 @@ public final class VezClient implements Publisher, AutoCloseable {
    */
   @Override
   public void close() {
-    if (subscribers.stream().anyMatch(Subscriber::isInHandler)) {
-      daemon(this::close, "vez-close").start(); // This handler must return first.
+    if (worker.isInHandler()) {
+      Threads.daemon(this::close, "vez-close").start(); // This handler must return first.
       return;
     }
-    closeConsumers();
+    worker.closeSubscribers();
     producers.forEach(Producer::close);
     isClosed = true;
-    channel.shutdownNow();
-    try {
-      boolean unused = channel.awaitTermination(CLOSE_WAIT_SECONDS, TimeUnit.SECONDS);
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-    }
-    handlers.shutdown();
-    timer.shutdownNow();
+    Channels.close(channel);
     warnings.flush();
-    ended.complete(null);
+    worker.shutdown();
     try {
       Runtime.getRuntime().removeShutdownHook(shutdownHook);
     } catch (IllegalStateException exiting) {
       // The hook is already running, and finds nothing left to do.
     }
-  }
-
-  /** Closes the consumers in parallel, so that their shutdown timeouts do not add up. */
-  private void closeConsumers() {
-    Executor threads = task -> daemon(task, "vez-close").start();
-    CompletableFuture.allOf(
-            subscribers.stream()
-                .map(each -> CompletableFuture.runAsync(each::close, threads))
-                .toArray(CompletableFuture<?>[]::new))
-        .join();
   }
 
   private void checkOpen() {
@@ -715,8 +583,8 @@ public final class VezClient implements Publisher, AutoCloseable {
   }
 
   /** Leaves the client open, because other shutdown hooks may still use it. */
-  private void beforeExit() {
-    closeConsumers();
+  private void drainOnShutdown() {
+    worker.closeSubscribers();
     try {
       for (Producer producer : producers) {
         producer.sender().drain();

@@ -1,8 +1,12 @@
 package dev.vez.client;
 
+import dev.vez.client.internal.connection.CallException;
+import dev.vez.client.internal.connection.Failures;
 import io.grpc.Status;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import org.jspecify.annotations.Nullable;
 
 /** A call that failed, or whose outcome is unknown. */
@@ -50,21 +54,45 @@ public sealed class VezException extends RuntimeException permits UniqueKeyConfl
   private final String reason;
   private final @Nullable Duration retryAfter;
 
-  VezException(
-      Status.Code code,
-      String text,
-      String reason,
-      Optional<Duration> retryAfter,
-      @Nullable Throwable cause) {
-    super(text, cause);
-    this.code = code == Status.Code.OK ? Code.UNKNOWN : Code.valueOf(code.name());
-    this.reason = reason;
-    this.retryAfter = retryAfter.orElse(null);
+  VezException(CallException failure) {
+    super(
+        failure.getMessage(),
+        failure.getCause() instanceof CallException cause ? from(cause) : failure.getCause());
+    this.code = Code.valueOf(failure.code().name());
+    this.reason = failure.reason();
+    this.retryAfter = failure.retryAfter().orElse(null);
   }
 
   /** Converts the failure of a call that was made over {@link VezClient#unwrap}. */
   public static VezException of(Throwable failure) {
-    return Failures.of(Status.fromThrowable(failure), Status.trailersFromThrowable(failure));
+    Status status = Status.fromThrowable(failure);
+    return status.getCause() instanceof VezException known
+        ? known
+        : from(Failures.of(status, Status.trailersFromThrowable(failure)));
+  }
+
+  static VezException from(CallException failure) {
+    return failure.reason().equals("UNIQUE_KEY_CONFLICT")
+        ? new UniqueKeyConflictException(failure)
+        : new VezException(failure);
+  }
+
+  static VezException invalid(String problem) {
+    return from(Failures.invalid(problem));
+  }
+
+  static VezException invalidResponse(String what) {
+    return from(Failures.invalidResponse(what));
+  }
+
+  /** Returns a stage that fails with a {@code VezException} in place of the internal exception. */
+  static <T> CompletableFuture<T> translate(CompletableFuture<T> stage) {
+    return stage.exceptionallyCompose(
+        failure -> {
+          Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
+          return CompletableFuture.failedFuture(
+              cause instanceof CallException call ? from(call) : failure);
+        });
   }
 
   /** The kind of the failure. */

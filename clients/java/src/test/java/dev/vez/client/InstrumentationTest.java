@@ -184,8 +184,8 @@ final class InstrumentationTest {
             .setMeterProvider(SdkMeterProvider.builder().registerMetricReader(metrics).build())
             .build();
     JobHandler typed =
-        new Route(
-            Arguments.jobType(Order.class),
+        new JobRouter(
+            Payloads.jobType(Order.class),
             job -> job.then(Message.of("orders", "").type("invented")));
     start(
         Instrumentation.DEFAULT.withOpenTelemetry(sdk),

@@ -107,7 +107,7 @@ final class JobTypeTest {
 
   @Test
   void shouldSnoozeEachUnknownTypeFor15Minutes() {
-    Route route = new Route(List.of(HANDLER));
+    JobRouter route = new JobRouter(List.of(HANDLER));
     Job sms = tester.run(FALLBACK, UNTYPED.type("sms")).job();
     Job fax = tester.run(FALLBACK, UNTYPED.type("fax")).job();
     long end = Duration.ofMinutes(15).toNanos();

@@ -3,6 +3,7 @@ package dev.vez.client;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.vez.client.internal.connection.Failures;
 import dev.vez.protos.vez.v1.CloseBatchRequest;
 import dev.vez.protos.vez.v1.Failure;
 import dev.vez.protos.vez.v1.PublishRequest;

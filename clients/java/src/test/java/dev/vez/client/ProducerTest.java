@@ -70,6 +70,15 @@ final class ProducerTest {
   }
 
   @Test
+  void shouldReturnTheResultsOfSeveralQueuesInOrder() {
+    List<Published> results =
+        client.publishAll(
+            List.of(Message.of("a", "1"), Message.of("b", "2"), Message.of("a", "3")));
+
+    assertThat(results).map(Published::id).containsExactly("id-of-1", "id-of-2", "id-of-3");
+  }
+
+  @Test
   void shouldSendASingleMessageOnTheThreadOfTheCaller() throws IOException {
     Set<Thread> senders = ConcurrentHashMap.newKeySet();
     broker.onBatch =

@@ -267,59 +267,6 @@ final class StopSignalTest {
     assertThat(warnings.containing("id-of-a ignores the stop signal")).hasSize(1);
   }
 
-  /** The broker keeps the leases of a broken connection for 10 seconds. */
-  @Test
-  void shouldConsiderALeaseLostOnceTheBrokerNeedNotKeepIt() {
-    var sent = dev.vez.protos.vez.v1.Delivery.newBuilder().setLeaseMs(1_000).build();
-    Delivery delivery = new Delivery(sent, JsonCodec.DEFAULT, 0);
-    delivery.confirmed(seconds(1));
-
-    assertThat(delivery.overdue(seconds(10))).isNull();
-    assertThat(delivery.overdue(seconds(11))).isEqualTo(StopReason.LEASE_LOST);
-  }
-
-  @Test
-  void shouldStartTheTimeoutWhenTheHandlerIsCalled() {
-    var sent =
-        dev.vez.protos.vez.v1.Delivery.newBuilder().setLeaseMs(3_600_000).setTimeoutMs(1).build();
-    long now = System.nanoTime();
-    Delivery delivery = new Delivery(sent, JsonCodec.DEFAULT, now);
-    delivery.start(now);
-    assertThat(delivery.overdue(now + seconds(1))).isNull();
-
-    assertThat(delivery.run(_ -> {})).isNull();
-
-    assertThat(delivery.overdue(System.nanoTime() + seconds(1))).isEqualTo(StopReason.TIMEOUT);
-  }
-
-  @Test
-  void shouldExtendALongLeaseWithinFiveSeconds() {
-    var sent = dev.vez.protos.vez.v1.Delivery.newBuilder().setLeaseMs(3_600_000).build();
-    Delivery delivery = new Delivery(sent, JsonCodec.DEFAULT, 0);
-    assertThat(delivery.extension(0)).isNotNull();
-
-    assertThat(delivery.isExtensionDue(seconds(4))).isFalse();
-    assertThat(delivery.isExtensionDue(seconds(5))).isTrue();
-  }
-
-  @Test
-  void shouldKeepTheFirstReasonUnlessItIsALostLease() {
-    Delivery delivery =
-        new Delivery(dev.vez.protos.vez.v1.Delivery.getDefaultInstance(), JsonCodec.DEFAULT, 0);
-
-    assertThat(delivery.stop(StopReason.LEASE_LOST, 0)).isTrue();
-    assertThat(delivery.stop(StopReason.TIMEOUT, seconds(2))).isTrue();
-    assertThat(delivery.stop(StopReason.SHUTDOWN, seconds(3))).isFalse();
-
-    assertThat(delivery.endsGrace(seconds(6))).isFalse();
-    assertThat(delivery.endsGrace(seconds(7))).isTrue();
-    assertThat(delivery.endsGrace(seconds(8))).as("only once").isFalse();
-  }
-
-  private static long seconds(long count) {
-    return TimeUnit.SECONDS.toNanos(count);
-  }
-
   private Consumer start(JobHandler handler) {
     return start(HASTY, handler);
   }

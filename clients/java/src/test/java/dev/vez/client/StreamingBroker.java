@@ -3,6 +3,7 @@ package dev.vez.client;
 import com.google.protobuf.Any;
 import com.google.protobuf.ByteString;
 import com.google.rpc.ErrorInfo;
+import dev.vez.client.internal.connection.ResponseHeaders;
 import dev.vez.protos.vez.v1.CloseBatchRequest;
 import dev.vez.protos.vez.v1.CloseBatchResponse;
 import dev.vez.protos.vez.v1.Delivery;
@@ -168,9 +169,9 @@ final class StreamingBroker extends VezServiceGrpc.VezServiceImplBase implements
         throw new IllegalStateException(e);
       }
       Metadata response = new Metadata();
-      response.put(PublishStream.MESSAGE_BYTES_MAX, Integer.toString(maxMessageBytes));
+      response.put(ResponseHeaders.MESSAGE_BYTES_MAX, Integer.toString(maxMessageBytes));
       if (!groups.isEmpty()) {
-        response.put(PublishStream.GROUPS, "true");
+        response.put(ResponseHeaders.GROUPS, "true");
       }
       call.sendHeaders(response);
       return next.startCall(

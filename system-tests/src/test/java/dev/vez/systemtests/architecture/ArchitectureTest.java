@@ -30,7 +30,10 @@ class ArchitectureTest {
 
   static Stream<ArchRule> rules() {
     return Stream.of(
-            ModuleRules.all(), DeterminismRules.all().values().stream(), StateMachineRules.all())
+            ModuleRules.all(),
+            DeterminismRules.all().values().stream(),
+            StateMachineRules.all(),
+            ClientRules.all())
         .flatMap(rules -> rules);
   }
 

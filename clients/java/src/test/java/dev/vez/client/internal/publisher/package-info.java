@@ -1,0 +1,5 @@
+/** Tests of the client against an in-process broker that the tests control. */
+@NullMarked
+package dev.vez.client.internal.publisher;
+
+import org.jspecify.annotations.NullMarked;
