@@ -17,6 +17,7 @@ import dev.vez.engine.group.GroupDefinition;
 import dev.vez.engine.group.GroupPorts;
 import dev.vez.engine.group.GroupStatus;
 import dev.vez.engine.messaging.MessagingService;
+import dev.vez.engine.upgrade.MachineVersionUpgrader;
 import dev.vez.ports.api.Checkpoints;
 import dev.vez.ports.api.ConfigAdmin;
 import dev.vez.ports.api.Messaging;
@@ -30,23 +31,16 @@ import dev.vez.ports.result.Rejection;
 import dev.vez.ports.storage.StoreException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
- * This node's replica of one Raft group, and the services for that group's queues. In a cluster,
- * the group's leader must execute the calls. On shutdown, the engine completes the requests that it
- * has accepted before it closes its store.
+ * The use cases of one Raft group on this node: messaging, administration and monitoring, on top of
+ * its {@link QueueGroup}. In a cluster, the group's leader must execute the calls. On shutdown, the
+ * accepted requests complete before the store is closed.
  *
  * <p>It owns no threads. Everything runs on the executors and timers that it is given.
  */
 public final class Engine {
-
-  private static final Logger LOG = LoggerFactory.getLogger(Engine.class);
-
-  private static final long HOLD_CHECK_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   private final NodeResources node;
   private final EnginePorts ports;
@@ -62,7 +56,7 @@ public final class Engine {
   private volatile GroupStatus status = new GroupStatus.Starting();
 
   /**
-   * Creates an engine. Call {@link #start} next.
+   * Creates the services. Call {@link #start} next.
    *
    * @param ofDefault this node's catalogue of {@code default}; null for that group itself
    */
@@ -167,7 +161,7 @@ public final class Engine {
     return group;
   }
 
-  /** Whether this engine accepts calls at all. */
+  /** Whether the group accepts calls at all. */
   public Admission admission() {
     return admission;
   }
@@ -275,8 +269,8 @@ public final class Engine {
     switch (current) {
       case GroupStatus.Leading _ -> {
         if (node.isStandalone() && id().isDefault()) {
-          warnIfUpgradeIsHeld();
-          upgradeStandalone();
+          new MachineVersionUpgrader(group, this::isLeading, ports.timers())
+              .upgradeStandalone(options.newestMachineVersion());
         }
         openOnceReady();
       }
@@ -292,26 +286,6 @@ public final class Engine {
       case GroupStatus.Starting(), GroupStatus.LeaderUnknown(), GroupStatus.Stopped() -> {}
     }
     node.onStatus().accept(id(), current);
-  }
-
-  /** Logs a held upgrade, because a standalone broker has no cluster status to report it. */
-  private void warnIfUpgradeIsHeld() {
-    int used = group.catalogue().machineVersion();
-    if (used < options.newestMachineVersion() && group.catalogue().config().isUpgradeHeld()) {
-      LOG.warn(
-          "The upgrade from machine version {} to {} is held: a rollback is possible, and new features are disabled. To finalize it, run: vez config set upgrade.hold false",
-          used,
-          options.newestMachineVersion());
-    }
-  }
-
-  /** This node is the only replica, so only the operator can hold an upgrade back. */
-  private void upgradeStandalone() {
-    if (!group.catalogue().config().isUpgradeHeld()) {
-      group.replica().raiseMachineVersion(options.newestMachineVersion());
-    } else if (isLeading() && group.catalogue().machineVersion() < options.newestMachineVersion()) {
-      ports.timers().schedule(HOLD_CHECK_NANOS, this::upgradeStandalone);
-    }
   }
 
   private static String problem(Throwable cause) {

@@ -7,6 +7,7 @@ import dev.vez.ports.api.Caller;
 import dev.vez.ports.api.Checkpoints;
 import dev.vez.ports.api.ClusterAdmin;
 import dev.vez.ports.api.ConfigAdmin;
+import dev.vez.ports.api.EraseTenantUseCase;
 import dev.vez.ports.api.GroupAdmin;
 import dev.vez.ports.api.Messaging;
 import dev.vez.ports.api.Monitoring;
@@ -109,6 +110,13 @@ public final class FakeAccess implements Authentication, UseCases {
   @Override
   public QueueMaintenance maintenance(Caller caller) {
     return maintenance;
+  }
+
+  @Override
+  public EraseTenantUseCase erasure(Caller caller) {
+    return (_, _) ->
+        CompletableFuture.completedStage(
+            Result.accepted(new EraseTenantUseCase.Erased(8, 0, true)));
   }
 
   @Override

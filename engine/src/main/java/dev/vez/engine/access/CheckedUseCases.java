@@ -8,6 +8,7 @@ import dev.vez.ports.api.Caller;
 import dev.vez.ports.api.Checkpoints;
 import dev.vez.ports.api.ClusterAdmin;
 import dev.vez.ports.api.ConfigAdmin;
+import dev.vez.ports.api.EraseTenantUseCase;
 import dev.vez.ports.api.GroupAdmin;
 import dev.vez.ports.api.Messaging;
 import dev.vez.ports.api.Monitoring;
@@ -33,6 +34,7 @@ public final class CheckedUseCases implements UseCases {
    * @param revocations completes when the group rejects all API keys that were revoked earlier
    */
   public record Unchecked(
+      GroupId group,
       CatalogueView catalogue,
       Supplier<CompletionStage<Result<Done>>> barrier,
       Supplier<CompletionStage<Result<Done>>> revocations,
@@ -90,6 +92,11 @@ public final class CheckedUseCases implements UseCases {
   public QueueMaintenance maintenance(Caller caller) {
     return new CheckedQueueMaintenance(
         adminAccess, caller, queues, unchecked.revocations(), unchecked.maintenance());
+  }
+
+  @Override
+  public EraseTenantUseCase erasure(Caller caller) {
+    return new EraseTenantService(unchecked.group(), apiKeys(caller), maintenance(caller));
   }
 
   @Override

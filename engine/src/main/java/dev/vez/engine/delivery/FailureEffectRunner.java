@@ -22,8 +22,9 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides for the state machine what happens to messages that were not settled in time: whether the
- * attempt counts as failed, and what verdict the queue's script returns.
+ * Runs the effects of deadlines that have passed. For a message that was not settled in time, it
+ * decides whether the attempt counts as failed. Verdicts of scripts and due schedules go to the
+ * {@link FailureJudge}.
  */
 final class FailureEffectRunner {
 

@@ -6,8 +6,8 @@ import dev.vez.domain.id.QueueId;
 import java.util.List;
 
 /**
- * Runs scripts when the state machine asks for it: for failed attempts that no consumer has
- * reported, for messages that need new tenants, and for the runs of schedules.
+ * Runs hooks when the state machine asks for it: for failed attempts that no consumer has reported,
+ * and for the runs of schedules.
  */
 public interface FailureJudge {
 

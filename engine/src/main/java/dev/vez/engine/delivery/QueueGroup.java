@@ -70,7 +70,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * This node's replica of the group, with the consumers of its queues. May be called by any thread;
+ * Runs the queue state machine in a {@link GroupReplica}, and executes its effects: it delivers
+ * messages to consumers, publishes the catalogue, and has hooks run. May be called by any thread;
  * never blocks.
  */
 public final class QueueGroup {
@@ -109,7 +110,7 @@ public final class QueueGroup {
   private List<ScheduleDue> dueAtTakeOver = List.of();
 
   /**
-   * Creates the replica. It must be started next.
+   * Creates the runtime. Its replica must be started next.
    *
    * @param payloadCacheBytesMax heap for cached payloads of new messages, 0 or greater
    * @param catalogue updated with the changes of the log

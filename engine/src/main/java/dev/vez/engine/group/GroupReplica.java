@@ -35,9 +35,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * This node's replica of the group. Its thread, the group thread, is the only one that accesses the
- * state machine and writes to the store. May be called by any thread; never blocks, and never
- * throws internal errors.
+ * Applies a {@link ConsensusGroup} to a state machine and its store and, on the leader, turns
+ * requests into log entries. Its thread, the group thread, is the only one that accesses the state
+ * machine and writes to the store. May be called by any thread; never blocks, and never throws
+ * internal errors.
  *
  * <p>Any error in applying, writing, syncing or reading stops the replica. Nothing is retried, and
  * no entry is skipped. Requests that were proposed are rejected with OUTCOME_UNKNOWN, waiting ones

@@ -16,8 +16,8 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * This node's replica of a named group, and its duties as the leader: it advances the fence, closes
- * an unused group of one queue, and removes a closed group from the directory.
+ * Keeps the replica of a named group in line with the directory. On the leader, it advances the
+ * fence, closes an unused group of one queue, and removes a closed group from the directory.
  */
 final class HostedReplica {
 

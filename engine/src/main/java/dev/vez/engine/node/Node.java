@@ -473,6 +473,7 @@ public final class Node {
       return new CheckedUseCases(
           shared,
           new CheckedUseCases.Unchecked(
+              engine.id(),
               engine.group().catalogue().queues(),
               barrier(engine),
               () -> awaitRevocations(engine.id()),

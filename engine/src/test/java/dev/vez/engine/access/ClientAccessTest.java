@@ -13,6 +13,7 @@ import dev.vez.ports.api.Caller;
 import dev.vez.ports.api.Checkpoints;
 import dev.vez.ports.api.ClusterAdmin;
 import dev.vez.ports.api.ConfigAdmin;
+import dev.vez.ports.api.EraseTenantUseCase;
 import dev.vez.ports.api.GroupAdmin;
 import dev.vez.ports.api.Messaging;
 import dev.vez.ports.api.Monitoring;
@@ -114,6 +115,11 @@ class ClientAccessTest {
   }
 
   private static final class NoUseCases implements UseCases {
+
+    @Override
+    public EraseTenantUseCase erasure(Caller caller) {
+      throw new UnsupportedOperationException();
+    }
 
     @Override
     public GroupAdmin groups(Caller caller) {

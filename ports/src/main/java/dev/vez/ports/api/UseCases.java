@@ -22,6 +22,9 @@ public interface UseCases {
   /** Repairing live queues. */
   QueueMaintenance maintenance(Caller caller);
 
+  /** Erasure of a tenant. */
+  EraseTenantUseCase erasure(Caller caller);
+
   /** Settings of queues, tenants and shared limits. */
   SettingsAdmin settings(Caller caller);
 

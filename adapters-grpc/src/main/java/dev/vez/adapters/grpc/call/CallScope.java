@@ -5,6 +5,7 @@ import dev.vez.domain.id.GroupId;
 import dev.vez.ports.api.ApiKeyAdmin;
 import dev.vez.ports.api.Caller;
 import dev.vez.ports.api.ConfigAdmin;
+import dev.vez.ports.api.EraseTenantUseCase;
 import dev.vez.ports.api.GroupAdmin;
 import dev.vez.ports.api.Messaging;
 import dev.vez.ports.api.QueueAdmin;
@@ -33,6 +34,10 @@ public record CallScope(CallOrigin origin, GroupId group, UseCases useCases) {
 
   public QueueMaintenance maintenance() {
     return useCases.maintenance(caller());
+  }
+
+  public EraseTenantUseCase erasure() {
+    return useCases.erasure(caller());
   }
 
   public SettingsAdmin settings() {

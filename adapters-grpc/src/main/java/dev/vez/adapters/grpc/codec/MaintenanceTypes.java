@@ -7,12 +7,14 @@ import dev.vez.domain.message.MessageTraits;
 import dev.vez.domain.message.RowKind;
 import dev.vez.domain.queue.stats.MessageView;
 import dev.vez.domain.record.KeyState;
+import dev.vez.ports.api.EraseTenantUseCase;
 import dev.vez.ports.api.Peek;
 import dev.vez.ports.api.PeekedMessages;
 import dev.vez.ports.api.PeekedMessages.PeekedMessage;
 import dev.vez.ports.api.ScriptPreview;
 import dev.vez.ports.api.UnfinishedMembers;
 import dev.vez.ports.hooks.EnqueueHookOutput;
+import dev.vez.protos.vez.v1.EraseTenantResponse;
 import dev.vez.protos.vez.v1.ListBatchMembersResponse;
 import dev.vez.protos.vez.v1.MessageMetadata;
 import dev.vez.protos.vez.v1.MessageState;
@@ -183,6 +185,14 @@ public final class MaintenanceTypes {
           .setPlace(member.place());
     }
     return response.build();
+  }
+
+  public static EraseTenantResponse erased(EraseTenantUseCase.Erased erased) {
+    return EraseTenantResponse.newBuilder()
+        .setMessages(erased.messages())
+        .setApiKeys(erased.apiKeys())
+        .setStillActive(!erased.isComplete())
+        .build();
   }
 
   public static PreviewScriptResponse previews(ScriptPreview.Sample sample) {

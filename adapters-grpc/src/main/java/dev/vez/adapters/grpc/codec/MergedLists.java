@@ -7,6 +7,7 @@ import dev.vez.ports.api.SettingsAdmin.Page;
 import dev.vez.ports.hooks.ScriptConfig;
 import dev.vez.protos.vez.v1.ConfigEntry;
 import dev.vez.protos.vez.v1.DescribeQueuesResponse;
+import dev.vez.protos.vez.v1.EraseTenantResponse;
 import dev.vez.protos.vez.v1.ListConfigResponse;
 import dev.vez.protos.vez.v1.ListQueuesResponse;
 import dev.vez.protos.vez.v1.ListSettingsResponse;
@@ -36,6 +37,15 @@ public final class MergedLists {
       ConfigAdmin.LIST_BYTES_MAX - ScriptConfig.KEY_BYTES_MAX - ConfigAdmin.VALUE_BYTES_MAX;
 
   private MergedLists() {}
+
+  /** Adds up what an erasure has removed from two groups. */
+  public static EraseTenantResponse erasures(EraseTenantResponse a, EraseTenantResponse b) {
+    return EraseTenantResponse.newBuilder()
+        .setMessages(a.getMessages() + b.getMessages())
+        .setApiKeys(a.getApiKeys() + b.getApiKeys())
+        .setStillActive(a.getStillActive() || b.getStillActive())
+        .build();
+  }
 
   public static ListQueuesResponse queues(ListQueuesResponse a, ListQueuesResponse b) {
     return ListQueuesResponse.newBuilder()

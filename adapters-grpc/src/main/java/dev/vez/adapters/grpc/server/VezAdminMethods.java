@@ -186,8 +186,11 @@ final class VezAdminMethods {
             purged -> PurgeMessagesResponse.newBuilder().setPurged(purged).build())
         .listLong(
             VezAdminGrpc.getEraseTenantMethod(),
-            merging(TenantErasure::sum),
-            TenantErasure::inGroup)
+            merging(MergedLists::erasures),
+            (request, by) ->
+                by.erasure()
+                    .erase(request.getTenant(), request.getConfirm())
+                    .thenApply(result -> result.map(MaintenanceTypes::erased)))
         .unary(
             VezAdminGrpc.getListLanesMethod(),
             byQueue(ListLanesRequest::getQueue),

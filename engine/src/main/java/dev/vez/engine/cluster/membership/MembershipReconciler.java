@@ -8,6 +8,7 @@ import dev.vez.engine.cluster.leadership.ConsensusGroupClient;
 import dev.vez.engine.cluster.peer.ClusterSetup;
 import dev.vez.engine.cluster.peer.NodeState;
 import dev.vez.engine.delivery.QueueGroup;
+import dev.vez.engine.upgrade.MachineVersionUpgrader;
 import dev.vez.ports.consensus.ChangeResult;
 import dev.vez.ports.consensus.GroupView;
 import dev.vez.ports.consensus.SnapshotCopy;
@@ -28,8 +29,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Adds and removes replicas of {@code default} until every member of the cluster has one. This
- * completes the steps that let a node join a cluster or leave it. Also raises the machine version
- * once all nodes support a newer one, and compares the replicas.
+ * completes the steps that let a node join a cluster or leave it. Also passes the nodes' states to
+ * the {@link MachineVersionUpgrader} and the {@link DivergenceDetector}.
  *
  * <p>Runs on the leader. It executes one step at a time and then compares the actual and desired
  * state again, so that nothing is lost if the leader changes.
@@ -60,6 +61,7 @@ public final class MembershipReconciler {
   private final Runnable announce;
   private final Consumer<Map<Long, NodeState>> onStates;
   private final Timers timers;
+  private final MachineVersionUpgrader upgrader;
   private final DivergenceDetector divergence = new DivergenceDetector();
 
   private final StallDetector stall = new StallDetector();
@@ -102,6 +104,7 @@ public final class MembershipReconciler {
     this.announce = announce;
     this.onStates = onStates;
     this.timers = timers;
+    this.upgrader = new MachineVersionUpgrader(queueGroup, isLeading, timers);
   }
 
   /** Starts the periodic checks. To be called once. */
@@ -174,7 +177,7 @@ public final class MembershipReconciler {
                 states -> {
                   divergence.check(GroupId.DEFAULT, states);
                   onStates.accept(states);
-                  upgrade(nodes, states);
+                  upgrader.upgradeCluster(nodes, states);
                   return takeStep(states);
                 })
             .handle(
@@ -239,23 +242,6 @@ public final class MembershipReconciler {
   private void enterFounder() {
     CompletionStage<Void> _ =
         queueGroup.submit(new AddMember(setup.self())).thenAccept(_ -> again(BUSY_MILLIS));
-  }
-
-  /**
-   * Raises the machine version of the group if all nodes support a newer one, and the operator does
-   * not hold the upgrade. Until then, a cluster that is upgraded node by node keeps the old rules.
-   */
-  private void upgrade(Set<Long> nodes, Map<Long, NodeState> states) {
-    if (!queueGroup.catalogue().config().isUpgradeHeld()) {
-      queueGroup.replica().raiseMachineVersion(newestVersionOfAll(nodes, states));
-    }
-  }
-
-  /** A node that does not answer may support no more than the current version. */
-  private int newestVersionOfAll(Set<Long> nodes, Map<Long, NodeState> states) {
-    return states.keySet().containsAll(nodes)
-        ? states.values().stream().mapToInt(NodeState::newestMachineVersion).min().orElse(0)
-        : 0;
   }
 
   /**
