@@ -16,7 +16,7 @@ import dev.vez.app.server.StartFailure;
 import dev.vez.app.server.VezServer;
 import dev.vez.cli.support.BaseCommand;
 import dev.vez.cli.support.CommandFailure;
-import dev.vez.cli.support.Switch;
+import dev.vez.cli.support.OnOff;
 import dev.vez.engine.BuildVersion;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
@@ -83,7 +83,7 @@ public final class ServerCommand extends BaseCommand {
       description =
           "off: do not run scripts. For emergencies: messages for queues with an on_enqueue"
               + " script are rejected; everything else works.")
-  private @Nullable Switch scripts;
+  private @Nullable OnOff scripts;
 
   @Override
   public Integer call() throws InterruptedException {
@@ -154,7 +154,7 @@ public final class ServerCommand extends BaseCommand {
   private List<String> allSettings() {
     List<String> all = new ArrayList<>(settings);
     if (scripts != null) {
-      all.add(ConfigKeys.SCRIPTS_ENABLED.name() + "=" + (scripts == Switch.ON));
+      all.add(ConfigKeys.SCRIPTS_ENABLED.name() + "=" + (scripts == OnOff.ON));
     }
     if (insecure) {
       all.add(AuthKeys.INSECURE.name() + "=true");

@@ -2,7 +2,7 @@ package dev.vez.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.vez.app.runtime.ThisProgram;
+import dev.vez.app.runtime.CurrentVersion;
 import dev.vez.protos.vez.v1.Checkpoint;
 import dev.vez.protos.vez.v1.CheckpointFile;
 import dev.vez.protos.vez.v1.Version;
@@ -57,7 +57,7 @@ final class BrokerVersionTest {
     assertThat(created.err()).isEmpty();
     assertThat(verified.code()).isEqualTo(1);
     assertThat(verified.err())
-        .contains("vez 9.9.9 with machine version 99", ThisProgram.VERSION.release());
+        .contains("vez 9.9.9 with machine version 99", CurrentVersion.VERSION.release());
   }
 
   @Test
@@ -81,7 +81,8 @@ final class BrokerVersionTest {
 
     assertThat(run.code()).as(run.err()).isEqualTo(1);
     assertThat(run.err())
-        .contains(brokerVersion, ThisProgram.VERSION.describe(), "Use a CLI of the same version");
+        .contains(
+            brokerVersion, CurrentVersion.VERSION.describe(), "Use a CLI of the same version");
     assertThat(broker.requests).isEmpty();
   }
 }

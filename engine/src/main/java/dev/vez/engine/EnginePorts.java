@@ -2,7 +2,7 @@ package dev.vez.engine;
 
 import dev.vez.domain.id.GroupId;
 import dev.vez.engine.group.GroupStatus;
-import dev.vez.ports.consensus.ConsensusGroupFactory;
+import dev.vez.ports.consensus.ReplicatedLogFactory;
 import dev.vez.ports.hooks.HookCompiler;
 import dev.vez.ports.hooks.ScriptConfig;
 import dev.vez.ports.runtime.Clock;
@@ -29,7 +29,7 @@ import java.util.function.Function;
  * @param stores opens the stores
  * @param freeSpace measures the free space of the disk that holds the stores
  * @param consensus opens the consensus groups; for a standalone node {@link
- *     dev.vez.engine.standalone.StandaloneConsensusGroup}
+ *     dev.vez.engine.standalone.StandaloneLog}
  * @param hooks creates a compiler whose scripts read the given configuration
  * @param cron parses the cron expressions of schedules
  * @param health notified when the status of a replica changes, on its group thread
@@ -43,7 +43,7 @@ public record EnginePorts(
     RandomSource random,
     StateStoreFactory stores,
     FreeDiskSpace freeSpace,
-    ConsensusGroupFactory consensus,
+    ReplicatedLogFactory consensus,
     Function<ScriptConfig, HookCompiler> hooks,
     CronParser cron,
     BiConsumer<GroupId, GroupStatus> health,

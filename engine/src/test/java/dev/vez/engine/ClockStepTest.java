@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.vez.domain.id.GroupId;
 import dev.vez.domain.message.Recurrence;
 import dev.vez.domain.queue.QueueStateMachine;
-import dev.vez.domain.record.KeyState;
+import dev.vez.domain.record.UniqueKeyState;
 import dev.vez.engine.standalone.RestoredState;
 import dev.vez.ports.api.Lookup;
 import dev.vez.ports.api.PublishInput;
@@ -126,10 +126,10 @@ class ClockStepTest {
     node.scheduler.advanceMillis(HOUR + 1_000);
 
     assertThat(
-            node.accepted(node.engine().messaging().lookup(new Lookup(QUEUE, "", "hourly", 0)))
+            node.accepted(node.services().messaging().lookup(new Lookup(QUEUE, "", "hourly", 0)))
                 .details())
         .isInstanceOfSatisfying(
-            KeyState.Schedule.class,
+            UniqueKeyState.Schedule.class,
             schedule -> assertThat(schedule.plannedMillis()).isEqualTo(startMillis + 2 * HOUR));
   }
 

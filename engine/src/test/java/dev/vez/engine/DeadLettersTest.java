@@ -137,7 +137,7 @@ class DeadLettersTest {
   }
 
   private CompletableFuture<Result<Long>> redriveError(String error, boolean isDryRun) {
-    return node.engine()
+    return node.services()
         .admin()
         .redrive(new Redrive(DEAD_LETTERS, 0, null, error, 0, isDryRun))
         .toCompletableFuture();
@@ -234,7 +234,7 @@ class DeadLettersTest {
 
   private CompletableFuture<Result<Long>> redrive(
       String queue, long count, @Nullable String key, boolean isDryRun) {
-    return node.engine()
+    return node.services()
         .admin()
         .redrive(new Redrive(queue, count, key, null, 0, isDryRun))
         .toCompletableFuture();

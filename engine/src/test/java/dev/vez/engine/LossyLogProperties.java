@@ -62,7 +62,7 @@ class LossyLogProperties {
       chances = new SeededRandomSource(seed);
       node = new TestNode(new VirtualScheduler(new SeededRandomSource(seed + 1)), TestNode.OPTIONS);
       node.useConsensus(
-          (group, applied, members) -> new LossyConsensusGroup(applied, chances, () -> lossy));
+          (group, applied, members) -> new LossyReplicatedLog(applied, chances, () -> lossy));
     }
 
     void run() {

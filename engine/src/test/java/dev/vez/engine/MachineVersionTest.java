@@ -39,16 +39,16 @@ class MachineVersionTest {
   @Test
   void shouldRaiseTheVersionOnlyWhenTheHoldEnds() {
     node.start();
-    assertThat(node.rejected(node.engine().config().setConfig("upgrade.hodl", "true")))
+    assertThat(node.rejected(node.services().config().setConfig("upgrade.hodl", "true")))
         .asString()
         .contains("upgrade.hold");
-    node.accepted(node.engine().config().setConfig("upgrade.hold", "true"));
+    node.accepted(node.services().config().setConfig("upgrade.hold", "true"));
     node.crashAndRestart(TestNode.OPTIONS.withNewestMachineVersion(NEW));
     node.scheduler.advanceMillis(60_000);
     assertThat(versions()).containsExactly(OLD);
     assertThat(node.files.machineVersion()).isEqualTo(OLD);
 
-    node.accepted(node.engine().config().setConfig("upgrade.hold", "false"));
+    node.accepted(node.services().config().setConfig("upgrade.hold", "false"));
     node.scheduler.advanceMillis(1_100);
 
     assertThat(versions()).containsExactly(NEW);
@@ -66,7 +66,7 @@ class MachineVersionTest {
     node.beginStart();
     node.scheduler.advanceMillis(100);
 
-    assertThat(node.engine().status())
+    assertThat(node.services().status())
         .isInstanceOfSatisfying(
             GroupStatus.Failed.class,
             failed ->

@@ -85,7 +85,7 @@ class SharedDeadLettersTest {
 
     for (int round = 1; round <= 4; round++) {
       SubscribeRequest request = new SubscribeRequest("orders", 10, 0, SubscribeRequest.AtEnd.KEEP);
-      Subscription call = node.accepted(node.engine().messaging().subscribe(request, sink));
+      Subscription call = node.accepted(node.services().messaging().subscribe(request, sink));
       node.scheduler.runReady();
       assertThat(all).hasSize(3 * round);
       call.started(all.getLast().lease());
@@ -122,7 +122,7 @@ class SharedDeadLettersTest {
     bury("orders");
     bury("mail");
 
-    node.accepted(node.engine().admin().deleteQueue("orders"));
+    node.accepted(node.services().admin().deleteQueue("orders"));
 
     assertThat(node.queues())
         .extracting(QueueSummary::name)
@@ -137,7 +137,7 @@ class SharedDeadLettersTest {
 
   @Test
   void shouldKeepMessagesInTheirQueueWhileTheTargetIsMissing() {
-    node.accepted(node.engine().admin().deleteQueue(SHARED));
+    node.accepted(node.services().admin().deleteQueue(SHARED));
     bury("orders");
     assertThat(depths("orders", "orders.dlq")).containsExactly(1L, 0L);
 
@@ -155,7 +155,7 @@ class SharedDeadLettersTest {
     assertThat(needsWorker(SHARED)).isFalse();
     assertThat(needsWorker("mail.dlq")).as("not in use").isTrue();
 
-    node.accepted(node.engine().admin().deleteQueue("orders"));
+    node.accepted(node.services().admin().deleteQueue("orders"));
     assertThat(needsWorker(SHARED)).isFalse();
     node.crashAndRestart();
     assertThat(needsWorker(SHARED)).isFalse();
@@ -166,12 +166,16 @@ class SharedDeadLettersTest {
 
     node.accepted(name("mail", SHARED));
     assertThat(needsWorker(SHARED)).isFalse();
-    node.accepted(node.engine().admin().deleteQueue("mail"));
+    node.accepted(node.services().admin().deleteQueue("mail"));
     assertThat(needsWorker(SHARED)).isTrue();
   }
 
   private boolean needsWorker(String queue) {
-    return node.accepted(node.engine().admin().explain(queue, null)).diagnosis().problems().stream()
+    return node
+        .accepted(node.services().admin().explain(queue, null))
+        .diagnosis()
+        .problems()
+        .stream()
         .anyMatch(problem -> problem.kind() == Problem.Kind.NO_WORKER);
   }
 
@@ -184,7 +188,7 @@ class SharedDeadLettersTest {
             SettingsChange.override(Target.ofQueue(SHARED), Settings.of(Setting.MAX_ATTEMPTS, 2))));
     fail(SHARED);
 
-    node.accepted(node.engine().admin().redrive(Redrive.ofFila("mail.dlq", 0)));
+    node.accepted(node.services().admin().redrive(Redrive.ofFila("mail.dlq", 0)));
 
     assertThat(depths(SHARED, "mail", "mail.dlq")).containsExactly(1L, 0L, 0L);
   }
@@ -203,7 +207,7 @@ class SharedDeadLettersTest {
 
   @Test
   void shouldNotLetFilaRedriveIt() {
-    assertInvalid(node.engine().admin().redrive(Redrive.ofFila(SHARED, 0)), "dead_letter_queue");
+    assertInvalid(node.services().admin().redrive(Redrive.ofFila(SHARED, 0)), "dead_letter_queue");
   }
 
   @Test
@@ -261,7 +265,7 @@ class SharedDeadLettersTest {
     node.createQueue("orders", strict);
 
     assertInvalid(node.publish("mail.dlq", "no tenant"), "tenant");
-    assertThat(node.accepted(node.engine().admin().redrive(Redrive.ofFila("mail.dlq", 0))))
+    assertThat(node.accepted(node.services().admin().redrive(Redrive.ofFila("mail.dlq", 0))))
         .isZero();
     assertThat(node.accepted(redrive("mail"))).isZero();
     assertThat(node.accepted(redrive(""))).as("its queue has accepted it before").isOne();
@@ -289,7 +293,7 @@ class SharedDeadLettersTest {
   }
 
   private CompletionStage<Result<Long>> redrive(String destination) {
-    return node.engine()
+    return node.services()
         .admin()
         .redrive(new Redrive(SHARED, 0, null, null, 0, false, destination, false, ""));
   }

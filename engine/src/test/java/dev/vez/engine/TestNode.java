@@ -17,7 +17,7 @@ import dev.vez.engine.group.GroupOptions;
 import dev.vez.engine.hooks.HookOptions;
 import dev.vez.engine.hooks.OnScriptError;
 import dev.vez.engine.node.Node;
-import dev.vez.engine.standalone.StandaloneConsensusGroup;
+import dev.vez.engine.standalone.StandaloneLog;
 import dev.vez.ports.api.NewQueue;
 import dev.vez.ports.api.PublishInput;
 import dev.vez.ports.api.PublishSequence;
@@ -25,7 +25,7 @@ import dev.vez.ports.api.PublishedMessage;
 import dev.vez.ports.api.QueueStats;
 import dev.vez.ports.api.QueueSummary;
 import dev.vez.ports.api.SettingsAdmin;
-import dev.vez.ports.consensus.ConsensusGroupFactory;
+import dev.vez.ports.consensus.ReplicatedLogFactory;
 import dev.vez.ports.delivery.Delivery;
 import dev.vez.ports.delivery.MessageContent;
 import dev.vez.ports.delivery.SettleInput;
@@ -97,8 +97,7 @@ public final class TestNode {
   public final FakeHookCompiler hooks = new FakeHookCompiler();
   private @Nullable InMemoryStateStore store;
   private EngineOptions options;
-  private ConsensusGroupFactory consensus =
-      (group, applied, members) -> new StandaloneConsensusGroup(applied);
+  private ReplicatedLogFactory consensus = (group, applied, members) -> new StandaloneLog(applied);
   public final RecordingTelemetry telemetry = new RecordingTelemetry();
   private VirtualProcess process;
   private Node broker;
@@ -187,13 +186,13 @@ public final class TestNode {
     options = newOptions;
   }
 
-  public void useConsensus(ConsensusGroupFactory newConsensus) {
+  public void useConsensus(ReplicatedLogFactory newConsensus) {
     consensus = newConsensus;
     broker = newBroker();
   }
 
-  public Engine engine() {
-    return broker.defaultEngine();
+  public GroupServices services() {
+    return broker.defaultServices();
   }
 
   public Node broker() {
@@ -209,7 +208,7 @@ public final class TestNode {
   }
 
   public String createQueue(String name) {
-    return accepted(engine().admin().createQueue(new NewQueue(name, "", "", 0)));
+    return accepted(services().admin().createQueue(new NewQueue(name, "", "", 0)));
   }
 
   /** Creates a queue with declared settings. */
@@ -220,11 +219,11 @@ public final class TestNode {
 
   /** Declares or overrides settings. */
   public CompletionStage<Result<SettingsAdmin.View>> change(SettingsChange change) {
-    return engine().settings().change(change, /* isDryRun= */ false);
+    return services().settings().change(change, /* isDryRun= */ false);
   }
 
   public String createQueue(String name, String onEnqueueScript) {
-    return accepted(engine().admin().createQueue(new NewQueue(name, onEnqueueScript, "", 0)));
+    return accepted(services().admin().createQueue(new NewQueue(name, onEnqueueScript, "", 0)));
   }
 
   public CompletableFuture<Result<MessageId>> publish(String queue, String body) {
@@ -238,7 +237,7 @@ public final class TestNode {
   /** Publishes a message as a unary call does. */
   public CompletableFuture<Result<MessageId>> publish(
       String queue, PublishInput.Message message, long origin) {
-    return engine()
+    return services()
         .messaging()
         .publish(PublishInput.of(queue, message, origin))
         .thenApply(result -> Result.single(result).map(PublishedMessage::id))
@@ -247,7 +246,7 @@ public final class TestNode {
 
   public CompletableFuture<Result<List<Result<MessageId>>>> publishAll(
       String queue, long origin, String... bodies) {
-    return ids(engine().messaging().publish(batch(queue, origin, bodies))).toCompletableFuture();
+    return ids(services().messaging().publish(batch(queue, origin, bodies))).toCompletableFuture();
   }
 
   /** Returns only the IDs of messages, whether they are new or duplicates. */
@@ -314,12 +313,12 @@ public final class TestNode {
 
   public CompletableFuture<Result<Subscription>> consumeLater(
       String queue, int window, RecordingSink sink) {
-    return sink.consume(engine().messaging(), queue, window).toCompletableFuture();
+    return sink.consume(services().messaging(), queue, window).toCompletableFuture();
   }
 
   /** Subscribes a consumer with explicit credit. Its sink hands over every delivery at once. */
   public Subscription subscribe(SubscribeRequest request, RecordingSink sink) {
-    Subscription subscription = accepted(engine().messaging().subscribe(request, sink));
+    Subscription subscription = accepted(services().messaging().subscribe(request, sink));
     sink.subscribed(subscription);
     return subscription;
   }
@@ -327,7 +326,7 @@ public final class TestNode {
   /** Settles a message 1,500 times in one request, and publishes another one before the answer. */
   public List<Result<Settled>> settleManyAndPublish(String queue, Settlement settlement) {
     CompletionStage<Result<List<Result<Settled>>>> settled =
-        engine()
+        services()
             .messaging()
             .settle(new SettleInput(queue, Collections.nCopies(1_500, settlement), false));
     accepted(publish(queue, "a"));
@@ -358,7 +357,7 @@ public final class TestNode {
 
   /** Settles a message as a unary call does. */
   private CompletableFuture<Result<Settled>> settle(String queue, Settlement settlement) {
-    return engine()
+    return services()
         .messaging()
         .settle(SettleInput.of(queue, settlement))
         .thenApply(Result::single)
@@ -370,11 +369,11 @@ public final class TestNode {
   }
 
   public QueueStats stats(String queue) {
-    return accepted(engine().admin().queueStats(queue));
+    return accepted(services().admin().queueStats(queue));
   }
 
   public List<QueueSummary> queues() {
-    return accepted(engine().admin().listQueues());
+    return accepted(services().admin().listQueues());
   }
 
   /** Runs the node until a call is answered. */

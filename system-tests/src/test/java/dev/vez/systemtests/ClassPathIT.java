@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.vez.cli.Vez;
 import dev.vez.client.VezClient;
-import dev.vez.engine.Engine;
+import dev.vez.engine.GroupServices;
 import dev.vez.ports.runtime.VirtualScheduler;
 import dev.vez.simulation.Simulation;
 import java.io.IOException;
@@ -45,7 +45,7 @@ final class ClassPathIT {
   }
 
   @ParameterizedTest
-  @ValueSource(classes = {Vez.class, Engine.class, VezClient.class})
+  @ValueSource(classes = {Vez.class, GroupServices.class, VezClient.class})
   void shouldContainTheServer(Class<?> type) throws IOException {
     assertThat(isOnClassPath(type)).isTrue();
   }

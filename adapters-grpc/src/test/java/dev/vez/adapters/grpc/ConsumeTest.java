@@ -20,12 +20,12 @@ import org.junit.jupiter.api.Test;
 class ConsumeTest {
 
   private final TestServer server = new TestServer();
-  private final PlayedEngine engine = new PlayedEngine();
+  private final PlayedEngine services = new PlayedEngine();
 
   @AfterEach
   void close() {
     server.close();
-    engine.close();
+    services.close();
   }
 
   @Test
@@ -134,8 +134,8 @@ class ConsumeTest {
     FakeSubscription fastSide = Eventually.next(server.messaging.subscriptions);
     value(fast.headers);
 
-    engine.deliver(slowSide, messages, body);
-    engine.deliver(fastSide, messages, body);
+    services.deliver(slowSide, messages, body);
+    services.deliver(fastSide, messages, body);
 
     for (int i = 1; i <= messages; i++) {
       assertThat(Eventually.next(fast.messages).getId()).isEqualTo(Deliveries.id(i).toString());

@@ -284,14 +284,14 @@ class RelayTest {
   @Test
   void shouldReadFromTheLeaderOnlyWhatTheClientReads() throws Exception {
     int messages = 100;
-    try (PlayedEngine engine = new PlayedEngine()) {
+    try (PlayedEngine services = new PlayedEngine()) {
       Subscriber slow = subscribe();
       FakeSubscription slowSide = Eventually.next(leader.messaging.subscriptions);
       Subscriber fast = subscribe().read(messages);
       FakeSubscription fastSide = Eventually.next(leader.messaging.subscriptions);
 
-      engine.deliver(slowSide, messages, Bytes.wrap(new byte[64 << 10]));
-      engine.deliver(fastSide, messages, Bytes.wrap(new byte[64 << 10]));
+      services.deliver(slowSide, messages, Bytes.wrap(new byte[64 << 10]));
+      services.deliver(fastSide, messages, Bytes.wrap(new byte[64 << 10]));
 
       for (int i = 0; i < messages; i++) {
         Eventually.next(fast.responses);

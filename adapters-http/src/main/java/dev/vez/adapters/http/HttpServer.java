@@ -2,7 +2,7 @@ package dev.vez.adapters.http;
 
 import dev.vez.adapters.http.api.ApiHandler;
 import dev.vez.adapters.http.broker.Broker;
-import dev.vez.adapters.http.broker.Connections;
+import dev.vez.adapters.http.broker.ConnectionLimiter;
 import dev.vez.adapters.http.broker.RequestReader;
 import dev.vez.adapters.http.sqs.SqsHandler;
 import io.grpc.Attributes;
@@ -80,7 +80,7 @@ public final class HttpServer implements AutoCloseable {
     server = new Server(threads);
     connector = connector(settings);
     server.addConnector(connector);
-    Connections connections = new Connections(settings.connectionsMax());
+    ConnectionLimiter connections = new ConnectionLimiter(settings.connectionsMax());
     connector.addEventListener(connections);
     server.addBean(new NetworkConnectionLimit(settings.connectionsMax() + SET_UP_MAX, connector));
     server.setStopTimeout(FLUSH_MILLIS);
@@ -93,7 +93,7 @@ public final class HttpServer implements AutoCloseable {
     server.setHandler(
         new GracefulHandler(
             new Handler.Sequence(
-                new ForeignPageHandler(isKeyRequired),
+                new CsrfHandler(isKeyRequired),
                 new MetricsHandler(metrics, settings.metricsToken(), reader),
                 new HealthHandler(calls, hasCaughtUp),
                 new ApiHandler(calls, reader),

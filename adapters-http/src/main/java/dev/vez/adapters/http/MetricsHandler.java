@@ -59,7 +59,7 @@ final class MetricsHandler extends Handler.Abstract {
           "Send the header Authorization: Bearer TOKEN, with the value of http.metrics_token");
       return true;
     }
-    if (token == null && mayBeRebound(request)) {
+    if (token == null && mayBeDnsRebinding(request)) {
       Response.writeError(
           request,
           response,
@@ -95,7 +95,7 @@ final class MetricsHandler extends Handler.Abstract {
    * of Prometheus. But it cannot remove {@code Connection}, which browsers send and Prometheus does
    * not. With TLS, the browser rejects the certificate.
    */
-  private static boolean mayBeRebound(Request request) {
+  private static boolean mayBeDnsRebinding(Request request) {
     HttpFields headers = request.getHeaders();
     boolean isScraper =
         headers.contains(SCRAPE_TIMEOUT) && !headers.contains(HttpHeader.CONNECTION, "keep-alive");

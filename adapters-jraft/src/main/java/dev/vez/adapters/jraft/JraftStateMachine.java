@@ -70,7 +70,7 @@ final class JraftStateMachine extends StateMachineAdapter {
       new AtomicReference<>();
   private volatile boolean closed;
   private volatile @Nullable Thread thread;
-  private boolean failureTold;
+  private boolean isFailureReported;
   private long leadsInTerm;
 
   /** The ID of the first leader after this node's last completed term as leader. */
@@ -123,7 +123,7 @@ final class JraftStateMachine extends StateMachineAdapter {
           apply(entries);
         }
       } catch (Throwable cause) {
-        noteFailure(cause);
+        recordFailure(cause);
         entries.setErrorAndRollback(1, status(cause));
         return;
       }
@@ -132,7 +132,7 @@ final class JraftStateMachine extends StateMachineAdapter {
   }
 
   /** Returns an empty entry. The listener does not receive it. */
-  static ByteBuffer nudge() {
+  static ByteBuffer noOpEntry() {
     return ByteBuffer.allocate(0);
   }
 
@@ -268,7 +268,7 @@ final class JraftStateMachine extends StateMachineAdapter {
       }
       return true;
     } catch (IOException | RuntimeException | Error e) {
-      noteFailure(e);
+      recordFailure(e);
       return false;
     } finally {
       host.snapshotLoaded();
@@ -298,22 +298,22 @@ final class JraftStateMachine extends StateMachineAdapter {
   @Override
   public void onError(RaftException error) {
     failure.compareAndSet(null, error);
-    tellFailure();
+    reportFailure();
   }
 
   /**
    * Reports the failure to the listener, once. Call this on JRaft's thread, or before that thread
    * runs.
    */
-  void tellFailure() {
+  void reportFailure() {
     Throwable cause = failure.get();
-    if (cause != null && !closed && !failureTold) {
-      failureTold = true;
+    if (cause != null && !closed && !isFailureReported) {
+      isFailureReported = true;
       listener.onFailed(cause);
     }
   }
 
-  void noteFailure(Throwable cause) {
+  void recordFailure(Throwable cause) {
     failure.compareAndSet(null, cause);
   }
 
@@ -327,7 +327,7 @@ final class JraftStateMachine extends StateMachineAdapter {
       call.run();
       return true;
     } catch (Throwable cause) {
-      noteFailure(cause);
+      recordFailure(cause);
       host.fail(cause);
       return false;
     }

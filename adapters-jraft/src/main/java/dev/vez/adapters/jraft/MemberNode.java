@@ -266,7 +266,7 @@ final class MemberNode extends NodeImpl {
   public @Nullable Message handleInstallSnapshot(
       InstallSnapshotRequest request, RpcRequestClosure done) {
     return arePlausible(request.getTerm(), request.getMeta().getLastIncludedTerm())
-        ? installAlone(request, done)
+        ? installSerially(request, done)
         : InstallSnapshotResponse.newBuilder()
             .setTerm(currentTerm.getAsLong())
             .setSuccess(false)
@@ -278,7 +278,8 @@ final class MemberNode extends NodeImpl {
    * broken connection. If that happened during a download, JRaft would never finish the download,
    * nor start another one.
    */
-  private @Nullable Message installAlone(InstallSnapshotRequest request, RpcRequestClosure done) {
+  private @Nullable Message installSerially(
+      InstallSnapshotRequest request, RpcRequestClosure done) {
     if (!isDownloading.compareAndSet(false, true)) {
       if (request.getTerm() >= currentTerm.getAsLong()) {
         cancelDownload.run(); // The leader has closed the snapshot that the download reads.

@@ -36,24 +36,24 @@ final class MembershipChanges {
 
   private final MemberNode node;
   private final Duration timeout;
-  private final Duration nudgeInterval;
-  private final AtomicBoolean underWay = new AtomicBoolean();
+  private final Duration noOpInterval;
+  private final AtomicBoolean isInProgress = new AtomicBoolean();
 
   /**
    * @param timeout after which a change has failed
-   * @param nudgeInterval how often an empty entry is written while JRaft waits for a new voter
+   * @param noOpInterval how often an empty entry is written while JRaft waits for a new voter
    */
-  MembershipChanges(MemberNode node, Duration timeout, Duration nudgeInterval) {
+  MembershipChanges(MemberNode node, Duration timeout, Duration noOpInterval) {
     this.node = node;
     this.timeout = timeout;
-    this.nudgeInterval = nudgeInterval;
+    this.noOpInterval = noOpInterval;
   }
 
   CompletionStage<ChangeResult> apply(MembershipChange change) {
     if (!node.isLeader()) {
       return CompletableFuture.completedFuture(NOT_LEADER);
     }
-    if (!underWay.compareAndSet(false, true)) {
+    if (!isInProgress.compareAndSet(false, true)) {
       return CompletableFuture.completedFuture(
           new Failed("another membership change is in progress"));
     }
@@ -66,7 +66,7 @@ final class MembershipChanges {
                 TimeUnit.MILLISECONDS)
             .exceptionally(cause -> new Failed(String.valueOf(cause.getMessage())));
     // Reset the flag before the result is visible, so that the caller can start the next change.
-    return result.whenComplete((done, failed) -> underWay.set(false));
+    return result.whenComplete((done, failed) -> isInProgress.set(false));
   }
 
   private CompletionStage<ChangeResult> start(MembershipChange change) {
@@ -139,7 +139,7 @@ final class MembershipChanges {
     setMargin(wanted);
     CompletableFuture<Status> added =
         RaftNode.ask(done -> node.addPeer(peer, done)).toCompletableFuture();
-    nudgeUntil(added, wanted);
+    writeNoOpsUntil(added, wanted);
     return added;
   }
 
@@ -155,15 +155,15 @@ final class MembershipChanges {
    * started to check, and there are no new proposals, it would wait forever (1.4.1, {@code
    * Replicator.notifyOnCaughtUp}).
    */
-  private void nudgeUntil(CompletableFuture<Status> added, long wanted) {
+  private void writeNoOpsUntil(CompletableFuture<Status> added, long wanted) {
     CompletableFuture.delayedExecutor(
-            nudgeInterval.toMillis(), TimeUnit.MILLISECONDS, JraftProcess.executor())
+            noOpInterval.toMillis(), TimeUnit.MILLISECONDS, JraftProcess.executor())
         .execute(
             () -> {
               if (!added.isDone() && node.isLeader()) {
                 setMargin(wanted);
-                node.apply(new Task(JraftStateMachine.nudge(), NOTHING));
-                nudgeUntil(added, wanted);
+                node.apply(new Task(JraftStateMachine.noOpEntry(), NOTHING));
+                writeNoOpsUntil(added, wanted);
               }
             });
   }

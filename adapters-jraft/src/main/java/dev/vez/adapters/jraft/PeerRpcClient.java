@@ -36,12 +36,12 @@ import org.jspecify.annotations.Nullable;
  * entry, as JRaft's own heartbeats do after the log was purged. Such a heartbeat does not commit
  * anything; the next request with entries does.
  *
- * <p>If no request with entries has been answered for {@link #PATIENCE_NANOS}, heartbeats use the
+ * <p>If no request with entries has been answered for {@link #TIMEOUT_NANOS}, heartbeats use the
  * lane of the entries again. A leader that cannot replicate must lose its leadership.
  */
 final class PeerRpcClient implements RpcClient {
 
-  private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(5);
+  private static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(5);
 
   /** Passes the transport to this class, which JRaft instantiates. */
   static final class Options extends NodeOptions {
@@ -127,7 +127,7 @@ final class PeerRpcClient implements RpcClient {
       Unanswered unanswered = entries.computeIfAbsent(endpoint, _ -> new Unanswered());
       if (append.getEntriesCount() > 0) {
         unanswered.sent();
-        tell(
+        invokeCallback(
             callback,
             send(endpoint, append, Lane.ENTRIES, timeoutMillis)
                 .thenApply(
@@ -142,13 +142,13 @@ final class PeerRpcClient implements RpcClient {
           overtakes && !unanswered.isNone()
               ? append.toBuilder().setPrevLogIndex(0).setPrevLogTerm(0).build()
               : append;
-      tell(
+      invokeCallback(
           callback,
           send(endpoint, sent, overtakes ? Lane.HEARTBEATS : Lane.ENTRIES, timeoutMillis));
       return;
     }
     boolean isLarge = request instanceof InstallSnapshotRequest;
-    tell(
+    invokeCallback(
         callback,
         send(endpoint, (Message) request, isLarge ? Lane.ENTRIES : Lane.HEARTBEATS, timeoutMillis));
   }
@@ -159,7 +159,8 @@ final class PeerRpcClient implements RpcClient {
         .ask(Members.address(endpoint.toString()), lane, RpcMessage.encode(request), timeoutMillis);
   }
 
-  private static void tell(InvokeCallback callback, CompletionStage<PeerResponse> response) {
+  private static void invokeCallback(
+      InvokeCallback callback, CompletionStage<PeerResponse> response) {
     Executor executor = callback.executor();
     response.thenAcceptAsync(
         each -> {
@@ -207,7 +208,7 @@ final class PeerRpcClient implements RpcClient {
     }
 
     synchronized boolean isStuck() {
-      return requests > 0 && System.nanoTime() - movedNanos > PATIENCE_NANOS;
+      return requests > 0 && System.nanoTime() - movedNanos > TIMEOUT_NANOS;
     }
   }
 }

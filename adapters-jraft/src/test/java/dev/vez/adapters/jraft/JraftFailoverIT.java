@@ -1,7 +1,7 @@
 package dev.vez.adapters.jraft;
 
-import dev.vez.ports.consensus.ConsensusGroupFactory;
 import dev.vez.ports.consensus.FailoverContract;
+import dev.vez.ports.consensus.ReplicatedLogFactory;
 import java.nio.file.Path;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
@@ -18,7 +18,7 @@ class JraftFailoverIT extends FailoverContract {
   }
 
   @Override
-  protected ConsensusGroupFactory open(long nodeId) {
+  protected ReplicatedLogFactory open(long nodeId) {
     return nodes.open(nodeId);
   }
 

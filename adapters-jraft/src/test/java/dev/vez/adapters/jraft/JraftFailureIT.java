@@ -6,13 +6,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.vez.ports.consensus.ChangeResult;
-import dev.vez.ports.consensus.ConsensusGroup;
 import dev.vez.ports.consensus.GroupMember;
 import dev.vez.ports.consensus.Incarnation;
 import dev.vez.ports.consensus.ProposalResult;
 import dev.vez.ports.consensus.ProposalResult.Committed;
 import dev.vez.ports.consensus.ProposalResult.NotLeader;
 import dev.vez.ports.consensus.ProposalResult.Unknown;
+import dev.vez.ports.consensus.ReplicatedLog;
 import dev.vez.ports.runtime.Conditions;
 import dev.vez.ports.storage.AppliedPosition;
 import dev.vez.ports.storage.DamagedStoreException;
@@ -43,9 +43,9 @@ class JraftFailureIT {
 
   @TempDir private Path folder;
   private TestNodes nodes;
-  private JraftConsensusGroups groups;
+  private JraftReplicatedLogFactory groups;
   private TestListener listener;
-  private ConsensusGroup group;
+  private ReplicatedLog group;
 
   @BeforeEach
   void open() {
@@ -216,7 +216,7 @@ class JraftFailureIT {
   void shouldStartAgainThoughItWasKilledBeforeItHadVoted(boolean isFounder) throws IOException {
     List<GroupMember> members =
         isFounder ? List.of(nodes.voter(1), nodes.voter(2)) : List.<GroupMember>of();
-    ConsensusGroup unheard = groups.open(2, AppliedPosition.NONE, new Incarnation(1, members));
+    ReplicatedLog unheard = groups.open(2, AppliedPosition.NONE, new Incarnation(1, members));
     unheard.start(0, new TestListener());
     Path begun = nodes.folder(1).resolve("group-2");
     Conditions.await(
@@ -227,8 +227,8 @@ class JraftFailureIT {
     assertThat(nodes.folder(3).resolve("group-2").resolve("meta").resolve("raft_meta"))
         .doesNotExist();
 
-    try (JraftConsensusGroups others = nodes.open(3)) {
-      ConsensusGroup again = others.open(2, AppliedPosition.NONE, new Incarnation(1, members));
+    try (JraftReplicatedLogFactory others = nodes.open(3)) {
+      ReplicatedLog again = others.open(2, AppliedPosition.NONE, new Incarnation(1, members));
       TestListener hearing = new TestListener();
       again.start(0, hearing);
       again.stop("end of the test");

@@ -5,13 +5,13 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesRequest;
 import com.google.protobuf.Message;
 import dev.vez.ports.consensus.ChangeResult;
-import dev.vez.ports.consensus.ConsensusGroup;
 import dev.vez.ports.consensus.GroupMember;
 import dev.vez.ports.consensus.Incarnation;
 import dev.vez.ports.consensus.MembershipChange;
 import dev.vez.ports.consensus.MembershipChange.AddLearner;
 import dev.vez.ports.consensus.MembershipChange.AddVoter;
 import dev.vez.ports.consensus.ProposalResult;
+import dev.vez.ports.consensus.ReplicatedLog;
 import dev.vez.ports.runtime.Conditions;
 import dev.vez.ports.storage.AppliedPosition;
 import java.nio.file.Path;
@@ -36,10 +36,10 @@ class JraftGrowthIT {
 
   @TempDir private Path folder;
   private TestNodes nodes;
-  private final List<JraftConsensusGroups> factories = new ArrayList<>();
-  private final List<ConsensusGroup> groups = new ArrayList<>();
+  private final List<JraftReplicatedLogFactory> factories = new ArrayList<>();
+  private final List<ReplicatedLog> groups = new ArrayList<>();
   private final TestListener founderListener = new TestListener();
-  private ConsensusGroup founder;
+  private ReplicatedLog founder;
 
   /** Whether a request from a node is lost. */
   private volatile BiPredicate<Long, Message> isLost = (_, _) -> false;
@@ -54,7 +54,7 @@ class JraftGrowthIT {
   @AfterEach
   void stop() {
     groups.forEach(group -> group.stop("end of the test"));
-    factories.forEach(JraftConsensusGroups::close);
+    factories.forEach(JraftReplicatedLogFactory::close);
   }
 
   @Test
@@ -71,8 +71,8 @@ class JraftGrowthIT {
   /** The leader counts a node as caught up that lacks a few entries. */
   @Test
   void shouldGetVoteOfSecondVoterThatHasNotCaughtUp() {
-    JraftConsensusGroups factory = open(2);
-    ConsensusGroup second = start(factory, List.of(), new TestListener());
+    JraftReplicatedLogFactory factory = open(2);
+    ReplicatedLog second = start(factory, List.of(), new TestListener());
     isLost = (_, _) -> founder.view().members().size() == 2;
     loseLeadershipWhileAddingSecondVoter();
     second.stop("killed before it knows that it is a voter");
@@ -85,14 +85,14 @@ class JraftGrowthIT {
 
   @Test
   void shouldElectPromotedLearnerThatHasTheLongestLog() {
-    ConsensusGroup second = start(open(2), List.of(), new TestListener());
+    ReplicatedLog second = start(open(2), List.of(), new TestListener());
     change(new AddVoter(nodes.voter(2)));
-    JraftConsensusGroups factory = open(3);
-    ConsensusGroup learner = start(factory, List.of(), new TestListener());
+    JraftReplicatedLogFactory factory = open(3);
+    ReplicatedLog learner = start(factory, List.of(), new TestListener());
     change(new AddLearner(new GroupMember(3, 1, nodes.address(3), GroupMember.Role.LEARNER)));
     Conditions.await(() -> learner.view().members().size() == 3);
     learner.stop("restart as a learner");
-    ConsensusGroup third = start(factory, List.of(), new TestListener());
+    ReplicatedLog third = start(factory, List.of(), new TestListener());
     third.whenOpen().toCompletableFuture().join();
     change(new AddVoter(nodes.voter(3)));
 
@@ -125,7 +125,7 @@ class JraftGrowthIT {
                 .anyMatch(ChangeResult.Done.class::isInstance));
   }
 
-  private static void awaitCommit(ConsensusGroup... candidates) {
+  private static void awaitCommit(ReplicatedLog... candidates) {
     Conditions.await(
         "a leader to commit an entry",
         () ->
@@ -135,8 +135,8 @@ class JraftGrowthIT {
                 .anyMatch(ProposalResult.Committed.class::isInstance));
   }
 
-  private JraftConsensusGroups open(long node) {
-    JraftConsensusGroups factory =
+  private JraftReplicatedLogFactory open(long node) {
+    JraftReplicatedLogFactory factory =
         nodes.open(
             nodes.settings(node),
             service ->
@@ -148,9 +148,9 @@ class JraftGrowthIT {
     return factory;
   }
 
-  private ConsensusGroup start(
-      JraftConsensusGroups factory, List<GroupMember> founders, TestListener listener) {
-    ConsensusGroup group = factory.open(GROUP, AppliedPosition.NONE, new Incarnation(1, founders));
+  private ReplicatedLog start(
+      JraftReplicatedLogFactory factory, List<GroupMember> founders, TestListener listener) {
+    ReplicatedLog group = factory.open(GROUP, AppliedPosition.NONE, new Incarnation(1, founders));
     groups.add(group);
     group.start(0, listener);
     return group;

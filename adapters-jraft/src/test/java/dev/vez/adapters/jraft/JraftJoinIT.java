@@ -13,7 +13,6 @@ import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesRequest;
 import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesResponse;
 import com.google.protobuf.Message;
 import dev.vez.ports.consensus.ChangeResult;
-import dev.vez.ports.consensus.ConsensusGroup;
 import dev.vez.ports.consensus.GroupMember;
 import dev.vez.ports.consensus.GroupMember.Role;
 import dev.vez.ports.consensus.Incarnation;
@@ -22,6 +21,7 @@ import dev.vez.ports.consensus.MembershipChange.AddLearner;
 import dev.vez.ports.consensus.MembershipChange.AddVoter;
 import dev.vez.ports.consensus.MembershipChange.Remove;
 import dev.vez.ports.consensus.ProposalResult.Committed;
+import dev.vez.ports.consensus.ReplicatedLog;
 import dev.vez.ports.runtime.Conditions;
 import dev.vez.ports.storage.AppliedPosition;
 import java.nio.file.Path;
@@ -50,10 +50,10 @@ class JraftJoinIT {
   private final TestListener listener1 = new TestListener();
   private final TestListener listener2 = new TestListener();
   private TestNodes nodes;
-  private JraftConsensusGroups groups1;
-  private JraftConsensusGroups groups2;
-  private ConsensusGroup founder;
-  private ConsensusGroup joining;
+  private JraftReplicatedLogFactory groups1;
+  private JraftReplicatedLogFactory groups2;
+  private ReplicatedLog founder;
+  private ReplicatedLog joining;
 
   @BeforeEach
   void start() {
@@ -168,7 +168,7 @@ class JraftJoinIT {
   /** If that node never came back, the only other voter could not be elected again. */
   @Test
   void shouldNotLetANodeVoteThatHasTakenNothing() {
-    JraftConsensusGroups groups3 = nodes.open(3);
+    JraftReplicatedLogFactory groups3 = nodes.open(3);
     DeafNode deaf = new DeafNode(nodes.settings(3).groupId(GROUP), Members.peer(nodes.voter(3)));
     NodeManager.getInstance().addAddress(deaf.getServerId().getEndpoint());
     assertThat(NodeManager.getInstance().add(deaf)).isTrue();

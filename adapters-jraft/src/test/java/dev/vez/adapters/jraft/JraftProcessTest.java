@@ -49,7 +49,7 @@ class JraftProcessTest {
     private FormerStandaloneNode() {}
 
     public static void main(String[] args) throws IOException {
-      JraftConsensusGroups.createLog(
+      JraftReplicatedLogFactory.createLog(
           JraftSettings.of("test", 1, "127.0.0.1:1", Path.of(args[0])),
           1,
           new GroupMember(1, 1, "127.0.0.1:1", GroupMember.Role.VOTER),

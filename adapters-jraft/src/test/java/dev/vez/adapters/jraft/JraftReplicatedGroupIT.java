@@ -1,7 +1,7 @@
 package dev.vez.adapters.jraft;
 
-import dev.vez.ports.consensus.ConsensusGroupFactory;
 import dev.vez.ports.consensus.ReplicatedGroupContract;
+import dev.vez.ports.consensus.ReplicatedLogFactory;
 import dev.vez.ports.runtime.Conditions;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
@@ -24,7 +24,7 @@ class JraftReplicatedGroupIT extends ReplicatedGroupContract {
   private @Nullable TestNodes nodes;
 
   @Override
-  protected ConsensusGroupFactory open(long nodeId) {
+  protected ReplicatedLogFactory open(long nodeId) {
     return nodes()
         .open(
             nodes()

@@ -1,6 +1,6 @@
 package dev.vez.adapters.jraft;
 
-import dev.vez.ports.consensus.ConsensusGroupFactory;
+import dev.vez.ports.consensus.ReplicatedLogFactory;
 import dev.vez.ports.consensus.SeveralGroupsContract;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -19,7 +19,7 @@ class JraftSeveralGroupsIT extends SeveralGroupsContract {
   }
 
   @Override
-  protected ConsensusGroupFactory open(long nodeId) {
+  protected ReplicatedLogFactory open(long nodeId) {
     return nodes.open(
         nodes.settings(nodeId).withElectionTimeout(Duration.ofMillis(ELECTION_MILLIS)));
   }

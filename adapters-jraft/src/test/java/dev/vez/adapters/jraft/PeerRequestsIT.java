@@ -8,10 +8,10 @@ import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesRequest;
 import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteRequest;
 import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteResponse;
 import com.google.protobuf.Message;
-import dev.vez.ports.consensus.ConsensusGroup;
 import dev.vez.ports.consensus.GroupMember;
 import dev.vez.ports.consensus.Incarnation;
 import dev.vez.ports.consensus.ProposalResult;
+import dev.vez.ports.consensus.ReplicatedLog;
 import dev.vez.ports.runtime.Conditions;
 import dev.vez.ports.storage.AppliedPosition;
 import java.nio.file.Path;
@@ -32,7 +32,7 @@ class PeerRequestsIT {
 
   @TempDir private Path folder;
   private TestNodes nodes;
-  private JraftConsensusGroups groups;
+  private JraftReplicatedLogFactory groups;
   private final TestListener listener = new TestListener();
 
   @BeforeEach
@@ -48,7 +48,7 @@ class PeerRequestsIT {
 
   @Test
   void shouldVoteBeforeItsLogNamesItButNotForAnEarlierIncarnation() throws Exception {
-    ConsensusGroup stranger = start(List.of());
+    ReplicatedLog stranger = start(List.of());
     assertThat(voteFor(2)).isTrue();
     stranger.stop("stopped by the test");
     groups.delete(GROUP);
@@ -64,7 +64,7 @@ class PeerRequestsIT {
   @Test
   void shouldVoteOnceInATerm() throws Exception {
     // A group of three, so that this node cannot elect itself.
-    ConsensusGroup founder = start(List.of(nodes.voter(1), nodes.voter(2), nodes.voter(3)));
+    ReplicatedLog founder = start(List.of(nodes.voter(1), nodes.voter(2), nodes.voter(3)));
 
     assertThat(voteFor(2)).isTrue();
     assertThat(voteFor(3)).isFalse();
@@ -80,7 +80,7 @@ class PeerRequestsIT {
   @ParameterizedTest
   @ValueSource(longs = {1L << 40, Long.MAX_VALUE - 1, Long.MAX_VALUE, -5})
   void shouldIgnoreATermThatNoElectionCanHaveReached(long term) throws Exception {
-    ConsensusGroup group = start(List.of(nodes.voter(1)));
+    ReplicatedLog group = start(List.of(nodes.voter(1)));
     Conditions.await(() -> listener.leaderTerm() > 0);
     long before = group.view().term();
 
@@ -105,7 +105,7 @@ class PeerRequestsIT {
 
   @Test
   void shouldServeNoAdministration() {
-    ConsensusGroup group = start(List.of(nodes.voter(1)));
+    ReplicatedLog group = start(List.of(nodes.voter(1)));
     Conditions.await(() -> listener.leaderTerm() > 0);
     RemovePeerRequest remove =
         RemovePeerRequest.newBuilder()
@@ -128,8 +128,8 @@ class PeerRequestsIT {
         .hasMessageContaining("A request from node 3 claims");
   }
 
-  private ConsensusGroup start(List<GroupMember> members) {
-    ConsensusGroup group = groups.open(GROUP, AppliedPosition.NONE, new Incarnation(1, members));
+  private ReplicatedLog start(List<GroupMember> members) {
+    ReplicatedLog group = groups.open(GROUP, AppliedPosition.NONE, new Incarnation(1, members));
     group.start(0, listener);
     Conditions.await(() -> answersVotes());
     return group;

@@ -10,11 +10,11 @@ import com.alipay.sofa.jraft.rpc.RpcRequests.InstallSnapshotRequest;
 import com.google.protobuf.ByteString;
 import dev.vez.domain.message.Bytes;
 import dev.vez.ports.consensus.ChangeResult;
-import dev.vez.ports.consensus.ConsensusGroup;
 import dev.vez.ports.consensus.GroupMember;
 import dev.vez.ports.consensus.Incarnation;
 import dev.vez.ports.consensus.MembershipChange.AddLearner;
 import dev.vez.ports.consensus.ProposalResult.Committed;
+import dev.vez.ports.consensus.ReplicatedLog;
 import dev.vez.ports.consensus.SnapshotCopy;
 import dev.vez.ports.peers.PeerService;
 import dev.vez.ports.runtime.Conditions;
@@ -62,10 +62,10 @@ class SnapshotDownloadIT {
   private final CompletableFuture<Path> installed = new CompletableFuture<>();
   private final AtomicBoolean isCopying = new AtomicBoolean();
   private TestNodes nodes;
-  private JraftConsensusGroups first;
-  private JraftConsensusGroups second;
-  private ConsensusGroup leader;
-  private ConsensusGroup joining;
+  private JraftReplicatedLogFactory first;
+  private JraftReplicatedLogFactory second;
+  private ReplicatedLog leader;
+  private ReplicatedLog joining;
 
   @BeforeEach
   void copyTwoFiles() throws IOException {

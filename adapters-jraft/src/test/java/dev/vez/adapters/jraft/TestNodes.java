@@ -42,19 +42,19 @@ final class TestNodes {
         .withTimeouts(Duration.ofSeconds(4), Duration.ofSeconds(20));
   }
 
-  JraftConsensusGroups open(long nodeId) {
+  JraftReplicatedLogFactory open(long nodeId) {
     return open(settings(nodeId));
   }
 
   /** Opens a node that the others can reach. */
-  JraftConsensusGroups open(JraftSettings settings) {
+  JraftReplicatedLogFactory open(JraftSettings settings) {
     return open(settings, service -> service);
   }
 
   /** Opens a node whose requests pass through a filter. */
-  JraftConsensusGroups open(JraftSettings settings, UnaryOperator<PeerService> filter) {
-    JraftConsensusGroups opened =
-        new JraftConsensusGroups(
+  JraftReplicatedLogFactory open(JraftSettings settings, UnaryOperator<PeerService> filter) {
+    JraftReplicatedLogFactory opened =
+        new JraftReplicatedLogFactory(
             settings,
             network.peersOf(settings.nodeId(), settings.address()),
             new SnapshotCopyMeter(0, System::nanoTime),

@@ -62,11 +62,11 @@ final class ListenerGate {
   void leaderReady(long term) {
     call(
         it -> {
-          ceaseWhereLost();
+          reportLostLeadership();
           it.onLeaderReady(term);
           ledTerm = term;
           // Leadership may have been lost during the call above.
-          ceaseWhereLost();
+          reportLostLeadership();
         });
   }
 
@@ -78,7 +78,7 @@ final class ListenerGate {
   void postLeader(long nodeId) {
     post(
         () -> {
-          ceaseWhereLost();
+          reportLostLeadership();
           if (nodeId != knownLeader) {
             knownLeader = nodeId;
             listener.onLeaderKnown(nodeId);
@@ -123,7 +123,7 @@ final class ListenerGate {
     }
   }
 
-  private void ceaseWhereLost() {
+  private void reportLostLeadership() {
     long term = ledTerm;
     if (term > 0 && !leads.test(term)) {
       ledTerm = 0;

@@ -38,7 +38,7 @@ import org.apache.ratis.util.ProtoUtils;
  * high terms, and snapshots for a replica that is still starting: {@link SnapshotReadiness}
  * explains why.
  */
-record PeerRequests(Map<RaftGroupId, RatisConsensusGroup> open) implements PeerService {
+record PeerRequests(Map<RaftGroupId, RatisReplicatedLog> open) implements PeerService {
 
   /** Ratis blocks until it has handled a request. */
   private static final Executor THREADS =
@@ -157,8 +157,8 @@ record PeerRequests(Map<RaftGroupId, RatisConsensusGroup> open) implements PeerS
     return replica(request).server();
   }
 
-  private RatisConsensusGroup replica(RaftRpcRequestProto request) throws IOException {
-    RatisConsensusGroup replica = open.get(groupOf(request));
+  private RatisReplicatedLog replica(RaftRpcRequestProto request) throws IOException {
+    RatisReplicatedLog replica = open.get(groupOf(request));
     if (replica == null) {
       throw new GroupMismatchException(groupOf(request) + " not found on this node");
     }

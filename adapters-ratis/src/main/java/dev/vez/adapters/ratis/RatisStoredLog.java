@@ -22,7 +22,7 @@ public record RatisStoredLog(Path folder) implements StoredLog {
   /** Returns a group's log in the folder of all logs. */
   public static StoredLog of(Path logs, String clusterId, int group) {
     return new RatisStoredLog(
-        logs.resolve(RatisConsensusGroups.groupId(clusterId, group).getUuid().toString()));
+        logs.resolve(RatisReplicatedLogFactory.groupId(clusterId, group).getUuid().toString()));
   }
 
   @Override

@@ -62,7 +62,7 @@ final class SnapshotFolders implements StateMachineStorage {
   /** Reads the existing snapshots of a group and cleans up after a crash. */
   synchronized void init(Path group) throws IOException {
     root = group;
-    mendReplacement();
+    recoverReplacement();
     SnapshotFiles.delete(making());
     SnapshotFiles.delete(receiving());
     Files.createDirectories(kept());
@@ -184,7 +184,7 @@ final class SnapshotFolders implements StateMachineStorage {
    * Completes or reverts an interrupted replacement. Ratis renames {@code sm} to {@code sm.tmp...},
    * renames the received directory to {@code sm}, and then deletes {@code sm.tmp...}.
    */
-  private void mendReplacement() throws IOException {
+  private void recoverReplacement() throws IOException {
     boolean replaced = !SnapshotFiles.list(kept()).isEmpty();
     for (Path sibling : SnapshotFiles.list(root()).reversed()) {
       if (!sibling.getFileName().toString().startsWith("sm.tmp")) {

@@ -5,10 +5,10 @@ import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.vez.ports.consensus.ChangeResult;
-import dev.vez.ports.consensus.ConsensusGroup;
 import dev.vez.ports.consensus.GroupMember;
 import dev.vez.ports.consensus.Incarnation;
 import dev.vez.ports.consensus.ProposalResult;
+import dev.vez.ports.consensus.ReplicatedLog;
 import dev.vez.ports.peers.PeerResponse;
 import dev.vez.ports.runtime.Conditions;
 import dev.vez.ports.storage.AppliedPosition;
@@ -50,10 +50,10 @@ class RatisFailureIT {
   private static final int GROUP = 3;
 
   @TempDir private Path folder;
-  private final List<ConsensusGroup> opened = new ArrayList<>();
+  private final List<ReplicatedLog> opened = new ArrayList<>();
   private final CallbackListener listener = new CallbackListener();
   private RatisNodes nodes = new RatisNodes(Path.of("unset"));
-  private RatisConsensusGroups groups;
+  private RatisReplicatedLogFactory groups;
 
   @BeforeEach
   void openNode() {
@@ -69,7 +69,7 @@ class RatisFailureIT {
 
   @Test
   void shouldPushBackWhileTheListenerBlocks() {
-    ConsensusGroup group = startAndLead(GROUP, listener);
+    ReplicatedLog group = startAndLead(GROUP, listener);
     CountDownLatch entered = new CountDownLatch(1);
     CountDownLatch mayGoOn = new CountDownLatch(1);
     listener.onEntry =
@@ -92,7 +92,7 @@ class RatisFailureIT {
 
   @Test
   void shouldStopTheMemberWhoseListenerThrows() {
-    ConsensusGroup group = startAndLead(GROUP, listener);
+    ReplicatedLog group = startAndLead(GROUP, listener);
     IllegalStateException broken = new IllegalStateException("simulated failure");
     listener.onEntry =
         text -> {
@@ -114,7 +114,7 @@ class RatisFailureIT {
    */
   @Test
   void shouldTellWhatItKnowsWhileRatisClosesIt() throws IOException {
-    ConsensusGroup group = startAndLead(GROUP, listener);
+    ReplicatedLog group = startAndLead(GROUP, listener);
 
     groups.division(GROUP).close();
 
@@ -124,7 +124,7 @@ class RatisFailureIT {
   /** As if an election had begun while the node installs a snapshot. */
   @Test
   void shouldOpenAMemberAgainThatRatisHasClosed() throws IOException {
-    ConsensusGroup group = startAndLead(GROUP, listener);
+    ReplicatedLog group = startAndLead(GROUP, listener);
 
     groups.division(GROUP).close();
 
@@ -149,7 +149,7 @@ class RatisFailureIT {
    */
   @Test
   void shouldStopAMemberThatFailsWhileItCloses() throws IOException {
-    ConsensusGroup group = startAndLead(GROUP, listener);
+    ReplicatedLog group = startAndLead(GROUP, listener);
     CountDownLatch entered = new CountDownLatch(1);
     CountDownLatch mayFail = new CountDownLatch(1);
     listener.onEntry =
@@ -178,7 +178,7 @@ class RatisFailureIT {
 
   @Test
   void shouldGoOnWithoutASnapshotThatCannotBeTaken() throws IOException {
-    ConsensusGroup group = startAndLead(GROUP, listener);
+    ReplicatedLog group = startAndLead(GROUP, listener);
     var _ = propose(group, "before");
     Conditions.await(() -> listener.entries.size() == 1);
     // Ratis counts the entry only after the listener has returned, and skips a snapshot of nothing.
@@ -198,8 +198,8 @@ class RatisFailureIT {
   @Test
   void shouldKeepGroupsApart() {
     CallbackListener other = new CallbackListener();
-    ConsensusGroup first = startAndLead(0, listener);
-    ConsensusGroup second = startAndLead(1, other);
+    ReplicatedLog first = startAndLead(0, listener);
+    ReplicatedLog second = startAndLead(1, other);
 
     var _ = propose(first, "of 0");
     var _ = second.propose(other.leaderTerm.get(), "of 1".getBytes(StandardCharsets.UTF_8));
@@ -212,7 +212,7 @@ class RatisFailureIT {
 
   @Test
   void shouldWaitToBeAddedWhereItHasNoMembers() {
-    ConsensusGroup group = groups.open(GROUP, AppliedPosition.NONE, new Incarnation(1, List.of()));
+    ReplicatedLog group = groups.open(GROUP, AppliedPosition.NONE, new Incarnation(1, List.of()));
     opened.add(group);
     group.start(0, listener);
 
@@ -229,7 +229,7 @@ class RatisFailureIT {
    */
   @Test
   void shouldTakeWhatIsLeftThoughItsGroupIsAlreadyClosed() throws IOException {
-    ConsensusGroup group = startAndLead(GROUP, listener);
+    ReplicatedLog group = startAndLead(GROUP, listener);
     StateMachine machine = groups.division(GROUP).getStateMachine();
     group.stop("stopped by the test");
     assertThatThrownBy(() -> groups.division(GROUP)).hasMessageContaining("is not open");
@@ -256,7 +256,7 @@ class RatisFailureIT {
   /** The first candidate may lack entries that the next one has. */
   @Test
   void shouldStandForElectionThoughAnotherTermHasBegunInVain() {
-    ConsensusGroup group = startBesideOneThatStops();
+    ReplicatedLog group = startBesideOneThatStops();
     Conditions.await(() -> listener.leaderNodeId.get() == 0);
 
     // A single node cannot win. Without reportLeaderDown it would not start a new term, as the
@@ -276,7 +276,7 @@ class RatisFailureIT {
   @ParameterizedTest
   @ValueSource(longs = {1L << 40, Long.MAX_VALUE - 1, Long.MAX_VALUE, -5})
   void shouldRejectATermThatNoElectionCanHaveReached(long term) {
-    ConsensusGroup group = startAndLead(GROUP, listener);
+    ReplicatedLog group = startAndLead(GROUP, listener);
     long before = group.view().term();
     assertThat(nodes.ask(2, 1, RaftMessage.encode(RaftMessage.Kind.VOTE, forgedVote(term))).join())
         .isEqualTo(new PeerResponse.NotTaken("not understood"));
@@ -293,7 +293,7 @@ class RatisFailureIT {
                 .setReplyId(Members.peerId(1, 1).toByteString())
                 .setRaftGroupId(
                     ProtoUtils.toRaftGroupIdProtoBuilder(
-                        RatisConsensusGroups.groupId(nodes.settings(1).clusterId(), GROUP))))
+                        RatisReplicatedLogFactory.groupId(nodes.settings(1).clusterId(), GROUP))))
         .build();
   }
 
@@ -371,7 +371,7 @@ class RatisFailureIT {
 
   /** Commits an entry. The store keeps only its position. */
   private AppliedPosition stopWithAnEntry() {
-    ConsensusGroup group = startAndLead(GROUP, listener);
+    ReplicatedLog group = startAndLead(GROUP, listener);
     assertThat(propose(group, "an entry").join()).isInstanceOf(ProposalResult.Committed.class);
     group.stop("stopped by the test");
     opened.remove(group);
@@ -380,7 +380,7 @@ class RatisFailureIT {
 
   private Throwable failureOf(AppliedPosition applied) {
     CallbackListener next = new CallbackListener();
-    ConsensusGroup group = groups.open(GROUP, applied, new Incarnation(1, nodes.voters(1)));
+    ReplicatedLog group = groups.open(GROUP, applied, new Incarnation(1, nodes.voters(1)));
     opened.add(group);
     group.start(applied.index(), next);
     Conditions.await(() -> next.failure != null);
@@ -392,7 +392,9 @@ class RatisFailureIT {
     return nodes
         .folder(1)
         .resolve(
-            RatisConsensusGroups.groupId(nodes.settings(1).clusterId(), GROUP).getUuid().toString())
+            RatisReplicatedLogFactory.groupId(nodes.settings(1).clusterId(), GROUP)
+                .getUuid()
+                .toString())
         .resolve("current");
   }
 
@@ -413,7 +415,7 @@ class RatisFailureIT {
                   startAndLead(GROUP, listener);
                 });
     starting.join();
-    ConsensusGroup group = opened.getLast();
+    ReplicatedLog group = opened.getLast();
     var _ = propose(group, "entry");
     Conditions.await(() -> listener.entries.size() == 1);
     assertThat(threadsThatKeepTheProcess()).isNotEqualTo(before);
@@ -443,16 +445,16 @@ class RatisFailureIT {
    * Starts a group of two whose other member stops after it has seen a leader and one of its
    * entries.
    */
-  private ConsensusGroup startBesideOneThatStops() {
+  private ReplicatedLog startBesideOneThatStops() {
     List<GroupMember> voters =
         List.of(
             new GroupMember(1, 1, nodes.address(1), GroupMember.Role.VOTER),
             new GroupMember(2, 1, nodes.address(2), GroupMember.Role.VOTER));
-    ConsensusGroup group = groups.open(GROUP, AppliedPosition.NONE, new Incarnation(1, voters));
+    ReplicatedLog group = groups.open(GROUP, AppliedPosition.NONE, new Incarnation(1, voters));
     opened.add(group);
     group.start(0, listener);
-    try (RatisConsensusGroups others = nodes.open(2)) {
-      ConsensusGroup other = others.open(GROUP, AppliedPosition.NONE, new Incarnation(1, voters));
+    try (RatisReplicatedLogFactory others = nodes.open(2)) {
+      ReplicatedLog other = others.open(GROUP, AppliedPosition.NONE, new Incarnation(1, voters));
       other.start(0, new CallbackListener());
       Conditions.await(() -> listener.leaderNodeId.get() > 0 && hasEntries());
       other.stop("stopped by the test");
@@ -460,8 +462,8 @@ class RatisFailureIT {
     return group;
   }
 
-  private ConsensusGroup startAndLead(int number, CallbackListener to) {
-    ConsensusGroup group =
+  private ReplicatedLog startAndLead(int number, CallbackListener to) {
+    ReplicatedLog group =
         groups.open(number, AppliedPosition.NONE, new Incarnation(1, nodes.voters(1)));
     opened.add(group);
     group.start(0, to);
@@ -469,7 +471,7 @@ class RatisFailureIT {
     return group;
   }
 
-  private CompletableFuture<ProposalResult> propose(ConsensusGroup group, String text) {
+  private CompletableFuture<ProposalResult> propose(ReplicatedLog group, String text) {
     return group
         .propose(listener.leaderTerm.get(), text.getBytes(StandardCharsets.UTF_8))
         .toCompletableFuture();

@@ -2,10 +2,10 @@ package dev.vez.adapters.ratis;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.vez.ports.consensus.ConsensusGroup;
 import dev.vez.ports.consensus.GroupMember;
 import dev.vez.ports.consensus.Incarnation;
 import dev.vez.ports.consensus.ProposalResult;
+import dev.vez.ports.consensus.ReplicatedLog;
 import dev.vez.ports.runtime.Conditions;
 import dev.vez.ports.storage.AppliedPosition;
 import java.io.IOException;
@@ -34,8 +34,8 @@ class RatisFollowerMemoryIT {
     RatisNodes nodes = new RatisNodes(folder, /* electionMillis= */ 3_000);
     List<GroupMember> voters = nodes.voters(2);
     List<CallbackListener> listeners = List.of(new CallbackListener(), new CallbackListener());
-    List<RatisConsensusGroups> servers = List.of(nodes.open(1), nodes.open(2));
-    List<ConsensusGroup> members =
+    List<RatisReplicatedLogFactory> servers = List.of(nodes.open(1), nodes.open(2));
+    List<ReplicatedLog> members =
         servers.stream()
             .map(each -> each.open(GROUP, AppliedPosition.NONE, new Incarnation(1, voters)))
             .toList();
@@ -73,7 +73,7 @@ class RatisFollowerMemoryIT {
     } finally {
       mayApply.countDown();
       members.forEach(member -> member.stop("end of the test"));
-      servers.forEach(RatisConsensusGroups::close);
+      servers.forEach(RatisReplicatedLogFactory::close);
     }
   }
 }

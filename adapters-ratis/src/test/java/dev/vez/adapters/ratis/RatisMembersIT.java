@@ -3,12 +3,12 @@ package dev.vez.adapters.ratis;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.vez.ports.consensus.ChangeResult;
-import dev.vez.ports.consensus.ConsensusGroup;
 import dev.vez.ports.consensus.GroupMember;
 import dev.vez.ports.consensus.GroupMember.Role;
 import dev.vez.ports.consensus.Incarnation;
 import dev.vez.ports.consensus.MembershipChange;
 import dev.vez.ports.consensus.ProposalResult;
+import dev.vez.ports.consensus.ReplicatedLog;
 import dev.vez.ports.runtime.Conditions;
 import dev.vez.ports.storage.AppliedPosition;
 import java.io.IOException;
@@ -51,8 +51,8 @@ class RatisMembersIT {
   private record Opened(long node, CallbackListener listener) {}
 
   @TempDir private Path folder;
-  private final List<RatisConsensusGroups> servers = new ArrayList<>();
-  private final List<ConsensusGroup> members = new ArrayList<>();
+  private final List<RatisReplicatedLogFactory> servers = new ArrayList<>();
+  private final List<ReplicatedLog> members = new ArrayList<>();
   private final List<Opened> opened = new ArrayList<>();
   private final CallbackListener leading = new CallbackListener();
   private RatisNodes nodes = new RatisNodes(Path.of("unset"));
@@ -68,7 +68,7 @@ class RatisMembersIT {
   void close() {
     CodeInjectionForTesting.remove(ENTRIES);
     members.forEach(member -> member.stop("end of the test"));
-    servers.forEach(RatisConsensusGroups::close);
+    servers.forEach(RatisReplicatedLogFactory::close);
   }
 
   @Test
@@ -155,7 +155,7 @@ class RatisMembersIT {
     change(new MembershipChange.AddVoter(member(2, Role.VOTER)));
     change(new MembershipChange.AddVoter(member(3, Role.VOTER)));
     refuseEntries(3, request -> request.getEntriesCount() > 0);
-    ConsensusGroup leader = members.getFirst();
+    ReplicatedLog leader = members.getFirst();
     CompletableFuture<ChangeResult> removed =
         leader.changeMembers(new MembershipChange.Remove(2)).toCompletableFuture();
     RaftServer.Division division = servers.getFirst().division(GROUP);

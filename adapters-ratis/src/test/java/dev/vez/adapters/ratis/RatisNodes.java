@@ -53,19 +53,19 @@ final class RatisNodes {
     this.electionMillis = electionMillis;
   }
 
-  RatisConsensusGroups open(long nodeId) {
+  RatisReplicatedLogFactory open(long nodeId) {
     return open(settings(nodeId));
   }
 
   /**
    * Opens a node for large entries that takes snapshots only on request or if a follower needs one.
    */
-  RatisConsensusGroups openWithRareSnapshots(long nodeId) {
+  RatisReplicatedLogFactory openWithRareSnapshots(long nodeId) {
     return open(settings(nodeId, 3_000, Integer.MAX_VALUE, Long.MAX_VALUE));
   }
 
   /** Opens a node for small entries that takes snapshots only on request. */
-  RatisConsensusGroups openWithoutSnapshots(long nodeId) {
+  RatisReplicatedLogFactory openWithoutSnapshots(long nodeId) {
     RatisSettings usual = settings(nodeId);
     return open(
         new RatisSettings(
@@ -81,7 +81,7 @@ final class RatisNodes {
   }
 
   /** Opens a node with the given timeout for membership changes and leadership transfers. */
-  RatisConsensusGroups openWithChangeTimeout(long nodeId, int changeTimeoutMillis) {
+  RatisReplicatedLogFactory openWithChangeTimeout(long nodeId, int changeTimeoutMillis) {
     RatisSettings usual = settings(nodeId);
     RatisSettings.Timing timing = usual.timing();
     return open(
@@ -98,10 +98,10 @@ final class RatisNodes {
   }
 
   /** Opens a node that the others can reach. */
-  private RatisConsensusGroups open(RatisSettings settings) {
+  private RatisReplicatedLogFactory open(RatisSettings settings) {
     String address = address(settings.nodeId());
-    RatisConsensusGroups opened =
-        new RatisConsensusGroups(
+    RatisReplicatedLogFactory opened =
+        new RatisReplicatedLogFactory(
             settings,
             network.peersOf(settings.nodeId(), address),
             new SnapshotCopyMeter(0, System::nanoTime),

@@ -1,7 +1,7 @@
 package dev.vez.adapters.ratis;
 
-import dev.vez.ports.consensus.ConsensusGroupFactory;
 import dev.vez.ports.consensus.ReplicatedGroupContract;
+import dev.vez.ports.consensus.ReplicatedLogFactory;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -28,7 +28,7 @@ class RatisReplicatedGroupIT extends ReplicatedGroupContract {
   }
 
   @Override
-  protected ConsensusGroupFactory open(long nodeId) {
+  protected ReplicatedLogFactory open(long nodeId) {
     return nodes.open(nodeId);
   }
 

@@ -1,6 +1,6 @@
 package dev.vez.adapters.ratis;
 
-import dev.vez.ports.consensus.ConsensusGroupFactory;
+import dev.vez.ports.consensus.ReplicatedLogFactory;
 import dev.vez.ports.consensus.SeveralGroupsContract;
 import java.nio.file.Path;
 import org.junit.jupiter.api.io.TempDir;
@@ -18,7 +18,7 @@ class RatisSeveralGroupsIT extends SeveralGroupsContract {
   }
 
   @Override
-  protected ConsensusGroupFactory open(long nodeId) {
+  protected ReplicatedLogFactory open(long nodeId) {
     return nodes.open(nodeId);
   }
 

@@ -3,10 +3,10 @@ package dev.vez.adapters.ratis;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.vez.ports.consensus.ChangeResult;
-import dev.vez.ports.consensus.ConsensusGroup;
 import dev.vez.ports.consensus.GroupMember;
 import dev.vez.ports.consensus.Incarnation;
 import dev.vez.ports.consensus.ProposalResult;
+import dev.vez.ports.consensus.ReplicatedLog;
 import dev.vez.ports.runtime.Conditions;
 import dev.vez.ports.storage.AppliedPosition;
 import java.io.IOException;
@@ -38,11 +38,11 @@ class RatisTransferIT {
     // The third node is not started.
     List<GroupMember> voters = nodes.voters(3);
     List<CallbackListener> listeners = List.of(new CallbackListener(), new CallbackListener());
-    List<RatisConsensusGroups> servers =
+    List<RatisReplicatedLogFactory> servers =
         List.of(
             nodes.openWithChangeTimeout(1, TRANSFER_MILLIS),
             nodes.openWithChangeTimeout(2, TRANSFER_MILLIS));
-    List<ConsensusGroup> members =
+    List<ReplicatedLog> members =
         servers.stream()
             .map(each -> each.open(GROUP, AppliedPosition.NONE, new Incarnation(1, voters)))
             .toList();
@@ -60,7 +60,7 @@ class RatisTransferIT {
           });
     } finally {
       members.forEach(member -> member.stop("end of the test"));
-      servers.forEach(RatisConsensusGroups::close);
+      servers.forEach(RatisReplicatedLogFactory::close);
     }
   }
 
@@ -69,10 +69,10 @@ class RatisTransferIT {
   void shouldHandOverAlthoughItsLogHasStalled() throws IOException {
     RatisNodes nodes = new RatisNodes(folder);
     List<CallbackListener> listeners = Stream.generate(CallbackListener::new).limit(3).toList();
-    List<RatisConsensusGroups> servers =
+    List<RatisReplicatedLogFactory> servers =
         LongStream.rangeClosed(1, 3).mapToObj(nodes::open).toList();
     Incarnation founder = new Incarnation(1, nodes.voters(3));
-    List<ConsensusGroup> members =
+    List<ReplicatedLog> members =
         servers.stream().map(each -> each.open(GROUP, AppliedPosition.NONE, founder)).toList();
     CompletableFuture<Void> disk = new CompletableFuture<>();
     try {
@@ -82,7 +82,7 @@ class RatisTransferIT {
       int next = (leader + 1) % 3;
       long term = listeners.get(leader).leaderTerm.get();
       stall(servers.get(leader).division(GROUP).getRaftLog(), disk);
-      ConsensusGroup old = members.get(leader);
+      ReplicatedLog old = members.get(leader);
       var _ = old.propose(term, new byte[1]);
       Conditions.await(() -> old.view().lastIndex() > old.view().committedIndex());
 
@@ -92,7 +92,7 @@ class RatisTransferIT {
     } finally {
       disk.complete(null);
       members.forEach(member -> member.stop("end of the test"));
-      servers.forEach(RatisConsensusGroups::close);
+      servers.forEach(RatisReplicatedLogFactory::close);
     }
   }
 
@@ -116,7 +116,7 @@ class RatisTransferIT {
 
   /** Retries if the vote takes longer than the timeout of a transfer. */
   private static void handOver(
-      List<ConsensusGroup> members, List<CallbackListener> listeners, int to) {
+      List<ReplicatedLog> members, List<CallbackListener> listeners, int to) {
     Conditions.await(
         () -> {
           // The old leader may not have been notified yet.
@@ -132,7 +132,7 @@ class RatisTransferIT {
    * Tries to transfer leadership to a node that is down. Returns false if the leader changed
    * meanwhile.
    */
-  private static boolean hasItsTime(ConsensusGroup leader) {
+  private static boolean hasItsTime(ReplicatedLog leader) {
     long term = leader.view().term();
     long start = System.nanoTime();
     ChangeResult result = transfer(leader, 3);
@@ -148,7 +148,7 @@ class RatisTransferIT {
     return true;
   }
 
-  private static ChangeResult transfer(ConsensusGroup from, long to) {
+  private static ChangeResult transfer(ReplicatedLog from, long to) {
     return from.transferLeadership(to).toCompletableFuture().join();
   }
 }

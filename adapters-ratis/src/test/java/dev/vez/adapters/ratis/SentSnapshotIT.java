@@ -4,11 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.vez.domain.message.Bytes;
 import dev.vez.ports.consensus.ChangeResult;
-import dev.vez.ports.consensus.ConsensusGroup;
 import dev.vez.ports.consensus.GroupMember;
 import dev.vez.ports.consensus.Incarnation;
 import dev.vez.ports.consensus.MembershipChange;
 import dev.vez.ports.consensus.ProposalResult;
+import dev.vez.ports.consensus.ReplicatedLog;
 import dev.vez.ports.consensus.SnapshotCopy;
 import dev.vez.ports.peers.PeerResponse;
 import dev.vez.ports.runtime.Conditions;
@@ -63,7 +63,7 @@ class SentSnapshotIT {
     // Other tests in this process may be sending snapshots too.
     RaftGroupIdProto group =
         ProtoUtils.toRaftGroupIdProtoBuilder(
-                RatisConsensusGroups.groupId(nodes.settings(1).clusterId(), GROUP))
+                RatisReplicatedLogFactory.groupId(nodes.settings(1).clusterId(), GROUP))
             .build();
     CodeInjectionForTesting.put(
         RECEIVED,
@@ -76,9 +76,9 @@ class SentSnapshotIT {
     byte[] content = new byte[FILE_BYTES];
     new Random(1).nextBytes(content);
     CompletableFuture<byte[]> installed = new CompletableFuture<>();
-    try (RatisConsensusGroups first = nodes.open(1);
-        RatisConsensusGroups second = nodes.open(2)) {
-      ConsensusGroup leader =
+    try (RatisReplicatedLogFactory first = nodes.open(1);
+        RatisReplicatedLogFactory second = nodes.open(2)) {
+      ReplicatedLog leader =
           first.open(GROUP, AppliedPosition.NONE, new Incarnation(1, List.of(voter(nodes, 1))));
       leader.start(0, leading);
       Conditions.await(() -> leading.leaderTerm.get() > 0);
@@ -87,7 +87,7 @@ class SentSnapshotIT {
       assertThat(leader.takeSnapshot().toCompletableFuture().join())
           .isInstanceOf(ChangeResult.Done.class);
 
-      ConsensusGroup member =
+      ReplicatedLog member =
           second.open(GROUP, AppliedPosition.NONE, new Incarnation(1, List.of()));
       CompletableFuture<Optional<SnapshotCopy>> progress = new CompletableFuture<>();
       joining.onInstalled =
@@ -133,8 +133,8 @@ class SentSnapshotIT {
     RatisNodes nodes = new RatisNodes(folder);
     List<GroupMember> voters = nodes.voters(3);
     List<CallbackListener> listeners = new ArrayList<>();
-    List<RatisConsensusGroups> servers = new ArrayList<>();
-    List<ConsensusGroup> members = new ArrayList<>();
+    List<RatisReplicatedLogFactory> servers = new ArrayList<>();
+    List<ReplicatedLog> members = new ArrayList<>();
     try {
       for (GroupMember each : voters) {
         CallbackListener listener = new CallbackListener();
@@ -148,7 +148,7 @@ class SentSnapshotIT {
       Conditions.await(() -> listeners.stream().anyMatch(each -> each.leaderTerm.get() > 0));
       CallbackListener leading =
           listeners.stream().filter(each -> each.leaderTerm.get() > 0).findFirst().orElseThrow();
-      ConsensusGroup leader = members.get(listeners.indexOf(leading));
+      ReplicatedLog leader = members.get(listeners.indexOf(leading));
       int absent = (listeners.indexOf(leading) + 1) % voters.size();
       CallbackListener before = listeners.get(absent);
       AppliedPosition known = commit(leader, leading, 1);
@@ -159,7 +159,7 @@ class SentSnapshotIT {
           nodes
               .folder(absent + 1)
               .resolve(
-                  RatisConsensusGroups.groupId(nodes.settings(1).clusterId(), GROUP)
+                  RatisReplicatedLogFactory.groupId(nodes.settings(1).clusterId(), GROUP)
                       .getUuid()
                       .toString())
               .resolve("current");
@@ -190,7 +190,7 @@ class SentSnapshotIT {
       Conditions.await(() -> back.applied.equals(next));
     } finally {
       members.forEach(member -> member.stop("end of the test"));
-      servers.forEach(RatisConsensusGroups::close);
+      servers.forEach(RatisReplicatedLogFactory::close);
     }
   }
 
@@ -200,8 +200,8 @@ class SentSnapshotIT {
     RatisNodes nodes = new RatisNodes(folder);
     CallbackListener before = new CallbackListener();
     before.onSnapshot = to -> write(to, new byte[1], before.applied);
-    try (RatisConsensusGroups node = nodes.open(1)) {
-      ConsensusGroup member =
+    try (RatisReplicatedLogFactory node = nodes.open(1)) {
+      ReplicatedLog member =
           node.open(GROUP, AppliedPosition.NONE, new Incarnation(1, nodes.voters(1)));
       member.start(0, before);
       Conditions.await(() -> before.leaderTerm.get() > 0);
@@ -220,8 +220,8 @@ class SentSnapshotIT {
           starting.countDown();
           return loaded;
         };
-    try (RatisConsensusGroups node = nodes.open(1)) {
-      ConsensusGroup member = node.open(GROUP, AppliedPosition.NONE, new Incarnation(1, List.of()));
+    try (RatisReplicatedLogFactory node = nodes.open(1)) {
+      ReplicatedLog member = node.open(GROUP, AppliedPosition.NONE, new Incarnation(1, List.of()));
       member.start(0, back);
       Conditions.await(() -> starting.getCount() == 0);
       CompletableFuture<PeerResponse> answer = sendFirstPart(nodes);
@@ -255,7 +255,7 @@ class SentSnapshotIT {
                         .setReplyId(Members.peerId(1, 1).toByteString())
                         .setRaftGroupId(
                             ProtoUtils.toRaftGroupIdProtoBuilder(
-                                RatisConsensusGroups.groupId(
+                                RatisReplicatedLogFactory.groupId(
                                     nodes.settings(1).clusterId(), GROUP))))
                 .setLeaderTerm(2)
                 .setSnapshotChunk(
@@ -275,7 +275,7 @@ class SentSnapshotIT {
     }
   }
 
-  private static void commitAll(ConsensusGroup group, CallbackListener listener, int mebibytes) {
+  private static void commitAll(ReplicatedLog group, CallbackListener listener, int mebibytes) {
     for (int i = 0; i < mebibytes; i++) {
       AppliedPosition position = commit(group, listener, 1 << 20);
       Conditions.await(() -> listener.applied.equals(position));
@@ -286,8 +286,7 @@ class SentSnapshotIT {
     return new GroupMember(node, 1, nodes.address(node), GroupMember.Role.VOTER);
   }
 
-  private static AppliedPosition commit(
-      ConsensusGroup group, CallbackListener listener, int bytes) {
+  private static AppliedPosition commit(ReplicatedLog group, CallbackListener listener, int bytes) {
     ProposalResult result =
         group.propose(listener.leaderTerm.get(), new byte[bytes]).toCompletableFuture().join();
     assertThat(result).isInstanceOf(ProposalResult.Committed.class);

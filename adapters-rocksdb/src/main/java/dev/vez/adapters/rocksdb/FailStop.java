@@ -1,6 +1,6 @@
 package dev.vez.adapters.rocksdb;
 
-import dev.vez.adapters.rocksdb.database.Failures;
+import dev.vez.adapters.rocksdb.database.FailureClassifier;
 import dev.vez.adapters.rocksdb.folder.DamageFile;
 import dev.vez.ports.storage.DamagedStoreException;
 import dev.vez.ports.storage.StoreException;
@@ -30,7 +30,7 @@ final class FailStop {
 
   /** Records a failure and returns the exception to throw. */
   StoreException fail(String problem, Throwable cause) {
-    StoreException failure = Failures.of(store + ": " + problem, cause);
+    StoreException failure = FailureClassifier.of(store + ": " + problem, cause);
     if (first.compareAndSet(null, failure)) {
       LOG.error("{} has failed and rejects all writes until restart", store, failure);
       if (failure instanceof DamagedStoreException found) {

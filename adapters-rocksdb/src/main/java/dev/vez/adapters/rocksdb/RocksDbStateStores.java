@@ -1,7 +1,7 @@
 package dev.vez.adapters.rocksdb;
 
 import dev.vez.adapters.rocksdb.database.Database;
-import dev.vez.adapters.rocksdb.database.Failures;
+import dev.vez.adapters.rocksdb.database.FailureClassifier;
 import dev.vez.adapters.rocksdb.database.RocksDbOptions;
 import dev.vez.adapters.rocksdb.database.SharedMemory;
 import dev.vez.adapters.rocksdb.folder.GroupFolder;
@@ -222,7 +222,8 @@ public final class RocksDbStateStores implements StateStoreFactory {
         reader.open(checkpointFile.toString());
         reader.verifyChecksum();
       } catch (RocksDBException e) {
-        throw Failures.of("The file " + checkpointFile.getFileName() + " is unreadable", e);
+        throw FailureClassifier.of(
+            "The file " + checkpointFile.getFileName() + " is unreadable", e);
       }
     }
   }

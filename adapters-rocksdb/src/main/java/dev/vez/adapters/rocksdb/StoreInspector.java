@@ -1,7 +1,7 @@
 package dev.vez.adapters.rocksdb;
 
 import dev.vez.adapters.rocksdb.database.Database;
-import dev.vez.adapters.rocksdb.database.Failures;
+import dev.vez.adapters.rocksdb.database.FailureClassifier;
 import dev.vez.adapters.rocksdb.database.RocksDbOptions;
 import dev.vez.adapters.rocksdb.database.RowReader;
 import dev.vez.adapters.rocksdb.database.SharedMemory;
@@ -48,7 +48,7 @@ final class StoreInspector {
       database.db().verifyChecksum();
       return position(database, folder, group);
     } catch (RocksDBException e) {
-      throw Failures.of("The database in " + folder + " is damaged", e);
+      throw FailureClassifier.of("The database in " + folder + " is damaged", e);
     }
   }
 
@@ -65,7 +65,7 @@ final class StoreInspector {
         rows.scan(type, _ -> {});
       }
     } catch (RocksDBException | DamagedRowException e) {
-      throw Failures.of("The database in " + folder + " has a damaged row", e);
+      throw FailureClassifier.of("The database in " + folder + " has a damaged row", e);
     }
   }
 
@@ -96,7 +96,7 @@ final class StoreInspector {
       }
       return header.position();
     } catch (RocksDBException | DamagedRowException e) {
-      throw Failures.of("The header of the database in " + folder + " is not readable", e);
+      throw FailureClassifier.of("The header of the database in " + folder + " is not readable", e);
     }
   }
 }

@@ -2,7 +2,7 @@ package dev.vez.adapters.rocksdb;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.vez.adapters.rocksdb.database.Failures;
+import dev.vez.adapters.rocksdb.database.FailureClassifier;
 import dev.vez.adapters.rocksdb.folder.DamageFile;
 import java.nio.file.Path;
 import org.junit.jupiter.api.io.TempDir;
@@ -31,7 +31,7 @@ class FailureKindsTest {
 
     var _ = new FailStop("The store", new DamageFile(folder)).fail("it failed", failure);
 
-    assertThat(Failures.isDamage(failure)).isEqualTo(isDamage);
+    assertThat(FailureClassifier.isDamage(failure)).isEqualTo(isDamage);
     assertThat(folder.resolve("damage").toFile().exists()).isEqualTo(isDamage);
   }
 }

@@ -9,7 +9,6 @@ import dev.vez.domain.id.QueueId;
 import dev.vez.domain.message.MessageMetadata;
 import dev.vez.domain.message.Place;
 import dev.vez.domain.message.RowKind;
-import dev.vez.domain.record.KeyState;
 import dev.vez.domain.record.LaneMessageRecord;
 import dev.vez.domain.record.LaneRecord;
 import dev.vez.domain.record.Mutation;
@@ -19,6 +18,7 @@ import dev.vez.domain.record.RecordKey.OfLane;
 import dev.vez.domain.record.RecordKey.OfLaneMessage;
 import dev.vez.domain.record.RecordKey.OfUniqueKey;
 import dev.vez.domain.record.UniqueKeyRecord;
+import dev.vez.domain.record.UniqueKeyState;
 import dev.vez.ports.storage.AppliedPosition;
 import dev.vez.ports.storage.RecordImage;
 import dev.vez.ports.storage.StoreWrite;
@@ -92,7 +92,7 @@ class RecordCacheTest {
               TENANT,
               new Place.Delayed(step, RowKind.RESULT),
               position(),
-              KeyState.NONE));
+              UniqueKeyState.NONE));
     } else if (percent < 20) {
       return new Put(
           new LaneRecord(QUEUE, TENANT, lane(), step, 0, position(), null, 0, null, 0, 0));

@@ -55,7 +55,7 @@ public final class ConfigLoader {
 
   private ConfigResult load() {
     read();
-    checkTogether();
+    checkCombinations();
     return values.problems().isEmpty()
         ? new ConfigResult.Loaded(new Config(sources.dataFolder().orElse(dataFolder), values))
         : new ConfigResult.Invalid(values.problems());
@@ -125,7 +125,7 @@ public final class ConfigLoader {
     }
   }
 
-  private void checkTogether() {
+  private void checkCombinations() {
     ClusterKeys.check(values);
     TlsKeys.check(values);
     AuthKeys.check(values);

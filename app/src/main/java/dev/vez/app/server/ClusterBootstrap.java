@@ -46,7 +46,7 @@ final class ClusterBootstrap {
   /** How long a damaged node waits for its peers before it gives up. */
   private static final long LEAVE_NANOS_MAX = TimeUnit.SECONDS.toNanos(60);
 
-  private static final long TELL_AGAIN_NANOS = TimeUnit.SECONDS.toNanos(10);
+  private static final long LOG_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(10);
 
   private final DataFolder folder;
   private final Config config;
@@ -75,7 +75,7 @@ final class ClusterBootstrap {
    *
    * @throws StartFailure if the folder belongs to a node in a cluster
    */
-  static void checkAlone(DataFolder folder) {
+  static void checkStandalone(DataFolder folder) {
     requireIdentity(folder);
     Optional<NodeIdentity> identity = new IdentityFile(folder.path()).read();
     if (identity.isPresent()) {
@@ -314,7 +314,7 @@ final class ClusterBootstrap {
     Set<String> told = new HashSet<>();
     long toldNanos = System.nanoTime();
     while (true) {
-      if (System.nanoTime() - toldNanos > TELL_AGAIN_NANOS) {
+      if (System.nanoTime() - toldNanos > LOG_INTERVAL_NANOS) {
         log.warn(
             "Not part of a cluster yet, still trying to join. cluster.peers must contain the"
                 + " cluster.advertise_addr of existing members, and must be empty on the first"

@@ -1,17 +1,17 @@
 package dev.vez.app.server;
 
-import dev.vez.adapters.jraft.JraftConsensusGroups;
+import dev.vez.adapters.jraft.JraftReplicatedLogFactory;
 import dev.vez.adapters.jraft.JraftSettings;
 import dev.vez.adapters.jraft.JraftStoredLog;
-import dev.vez.adapters.ratis.RatisConsensusGroups;
+import dev.vez.adapters.ratis.RatisReplicatedLogFactory;
 import dev.vez.adapters.ratis.RatisSettings;
 import dev.vez.adapters.ratis.RatisStoredLog;
 import dev.vez.app.config.ClusterKeys;
 import dev.vez.app.config.Config;
 import dev.vez.app.config.ConfigKeys;
 import dev.vez.engine.group.GroupOptions;
-import dev.vez.ports.consensus.ConsensusGroupFactory;
 import dev.vez.ports.consensus.GroupMember;
+import dev.vez.ports.consensus.ReplicatedLogFactory;
 import dev.vez.ports.consensus.SnapshotCopyMeter;
 import dev.vez.ports.consensus.StoredLog;
 import dev.vez.ports.storage.AppliedPosition;
@@ -46,14 +46,14 @@ final class ConsensusLibraries {
   private ConsensusLibraries() {}
 
   /** Creates the library. */
-  static ConsensusGroupFactory member(ClusterMember member, Config config, Path folder) {
+  static ReplicatedLogFactory member(ClusterMember member, Config config, Path folder) {
     var meter = new SnapshotCopyMeter(config.get(ClusterKeys.SNAPSHOT_COPY_RATE), System::nanoTime);
     return switch (config.get(ClusterKeys.CONSENSUS)) {
       case RATIS ->
-          new RatisConsensusGroups(
+          new RatisReplicatedLogFactory(
               ratis(member, config, folder), member.peers(), meter, config.groupShares());
       case JRAFT ->
-          new JraftConsensusGroups(
+          new JraftReplicatedLogFactory(
               jraft(member, config, folder), member.peers(), meter, config.groupShares());
     };
   }
@@ -79,13 +79,13 @@ final class ConsensusLibraries {
             config.get(ClusterKeys.NODE_ID), incarnation, address, GroupMember.Role.VOTER);
     switch (config.get(ClusterKeys.CONSENSUS)) {
       case JRAFT ->
-          JraftConsensusGroups.createLog(
+          JraftReplicatedLogFactory.createLog(
               JraftSettings.of(clusterId, config.get(ClusterKeys.NODE_ID), address, folder),
               group,
               self,
               checkpoint);
       case RATIS ->
-          RatisConsensusGroups.createLog(
+          RatisReplicatedLogFactory.createLog(
               new RatisSettings(
                   clusterId,
                   config.get(ClusterKeys.NODE_ID),

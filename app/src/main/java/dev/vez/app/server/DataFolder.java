@@ -114,7 +114,7 @@ final class DataFolder implements AutoCloseable {
           opened.requireComplete();
         }
         opened.checkVersion();
-        StartReserve.use(path);
+        StartupDiskReserve.use(path);
         channel.truncate(0);
         channel.write(
             ByteBuffer.wrap(
@@ -360,7 +360,7 @@ final class DataFolder implements AutoCloseable {
   /** Releases the lock. Call this after the stores were closed, which frees disk space. */
   @Override
   public void close() {
-    StartReserve.restore(path);
+    StartupDiskReserve.restore(path);
     try {
       lock.close();
     } catch (IOException e) {

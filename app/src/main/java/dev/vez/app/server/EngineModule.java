@@ -22,8 +22,8 @@ import dev.vez.engine.access.AccessOptions;
 import dev.vez.engine.access.ClientAccess;
 import dev.vez.engine.access.TokenHash;
 import dev.vez.engine.node.Node;
-import dev.vez.engine.standalone.StandaloneConsensusGroup;
-import dev.vez.ports.consensus.ConsensusGroupFactory;
+import dev.vez.engine.standalone.StandaloneLog;
+import dev.vez.ports.consensus.ReplicatedLogFactory;
 import dev.vez.ports.runtime.Clock;
 import dev.vez.ports.runtime.RandomSource;
 import dev.vez.ports.storage.StateStoreFactory;
@@ -69,17 +69,17 @@ final class EngineModule {
 
   @Provides
   @Singleton
-  static ConsensusGroupFactory consensus(
+  static ReplicatedLogFactory consensus(
       DataFolder folder, Config config, Optional<ClusterMember> member) {
     return member
         .map(it -> ConsensusLibraries.member(it, config, folder.createPrivate(folder.consensus())))
-        .orElse((group, applied, members) -> new StandaloneConsensusGroup(applied));
+        .orElse((group, applied, members) -> new StandaloneLog(applied));
   }
 
   @Provides
   @Singleton
-  static Health health() {
-    return new Health();
+  static ReplicaStatusLog health() {
+    return new ReplicaStatusLog();
   }
 
   @Provides
@@ -88,8 +88,8 @@ final class EngineModule {
       Clock clock,
       ThreadTimers timers,
       StateStoreFactory stores,
-      ConsensusGroupFactory consensus,
-      Health health,
+      ReplicatedLogFactory consensus,
+      ReplicaStatusLog health,
       DataFolder folder,
       Config config,
       Optional<ClusterMember> member,

@@ -12,7 +12,7 @@ import dev.vez.app.telemetry.BrokerTelemetry;
 import dev.vez.app.tls.ServerCertificate;
 import dev.vez.engine.access.ClientAccess;
 import dev.vez.engine.node.Node;
-import dev.vez.ports.consensus.ConsensusGroupFactory;
+import dev.vez.ports.consensus.ReplicatedLogFactory;
 import dev.vez.ports.storage.StateStoreFactory;
 import jakarta.inject.Singleton;
 import java.util.Optional;
@@ -29,7 +29,7 @@ interface ServerComponent {
 
   StateStoreFactory stores();
 
-  ConsensusGroupFactory consensus();
+  ReplicatedLogFactory consensus();
 
   Node node();
 
@@ -41,7 +41,7 @@ interface ServerComponent {
 
   Optional<HttpServer> http();
 
-  Health health();
+  ReplicaStatusLog health();
 
   /** Creates the component. */
   @Component.Factory

@@ -18,14 +18,14 @@ import dev.vez.app.config.Config;
 import dev.vez.app.config.ConfigKeys;
 import dev.vez.app.config.HostAndPort;
 import dev.vez.app.config.HttpKeys;
-import dev.vez.app.runtime.ThisProgram;
+import dev.vez.app.runtime.CurrentVersion;
 import dev.vez.app.runtime.ThreadTimers;
 import dev.vez.app.telemetry.AuditFile;
 import dev.vez.app.telemetry.BrokerTelemetry;
 import dev.vez.app.tls.ServerCertificate;
 import dev.vez.engine.access.ClientAccess;
 import dev.vez.engine.node.Node;
-import dev.vez.ports.consensus.ConsensusGroupFactory;
+import dev.vez.ports.consensus.ReplicatedLogFactory;
 import dev.vez.ports.peers.PeerTransport.Lane;
 import dev.vez.ports.runtime.Clock;
 import dev.vez.ports.telemetry.AuditLog;
@@ -96,7 +96,7 @@ final class TransportModule {
             config.get(AuthKeys.INSECURE),
             node.clusterAdmin().<IntSupplier>map(admin -> admin::nodeCount).orElse(null),
             log,
-            ThisProgram.VERSION),
+            CurrentVersion.VERSION),
         clock,
         timers,
         telemetry.interceptors());
@@ -121,7 +121,7 @@ final class TransportModule {
       Config config,
       GrpcServer server,
       Node node,
-      ConsensusGroupFactory consensus,
+      ReplicatedLogFactory consensus,
       Optional<ClusterMember> member) {
     HostAndPort address = config.get(ClusterKeys.BIND_ADDR);
     return member.map(

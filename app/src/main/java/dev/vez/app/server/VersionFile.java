@@ -1,6 +1,6 @@
 package dev.vez.app.server;
 
-import dev.vez.app.runtime.ThisProgram;
+import dev.vez.app.runtime.CurrentVersion;
 import dev.vez.domain.statemachine.MachineVersion;
 import java.io.IOException;
 import java.io.StringReader;
@@ -41,7 +41,7 @@ final class VersionFile {
   static void requireSupported(Path folder) throws IOException {
     Properties written = read(folder);
     int machineVersion = machineVersionIn(written);
-    if (ThisProgram.VERSION.supports(machineVersion)) {
+    if (CurrentVersion.VERSION.supports(machineVersion)) {
       return;
     }
     String release =
@@ -56,7 +56,7 @@ final class VersionFile {
                 folder,
                 release,
                 machineVersion == 0 ? "" : " with machine version " + machineVersion,
-                ThisProgram.VERSION.describe()));
+                CurrentVersion.VERSION.describe()));
   }
 
   private static Properties read(Path folder) throws IOException {
@@ -82,6 +82,6 @@ final class VersionFile {
         machine_version=%s
         version=%s
         """
-            .formatted(machineVersion, ThisProgram.VERSION.release()));
+            .formatted(machineVersion, CurrentVersion.VERSION.release()));
   }
 }

@@ -12,8 +12,8 @@ import dev.vez.app.config.HostAndPort;
 import dev.vez.app.config.HttpKeys;
 import dev.vez.app.config.NodeTlsKeys;
 import dev.vez.app.config.TlsKeys;
+import dev.vez.app.runtime.CurrentVersion;
 import dev.vez.app.runtime.DiskSpace;
-import dev.vez.app.runtime.ThisProgram;
 import dev.vez.app.telemetry.AuditFile;
 import dev.vez.app.telemetry.BrokerTelemetry;
 import dev.vez.app.telemetry.DiskReadings;
@@ -22,7 +22,7 @@ import dev.vez.app.tls.GeneratedSecret;
 import dev.vez.app.tls.NodeCertificate;
 import dev.vez.app.tls.ServerCertificate;
 import dev.vez.domain.statemachine.UnsupportedMachineVersionException;
-import dev.vez.engine.Engine;
+import dev.vez.engine.GroupServices;
 import dev.vez.engine.access.ClientAccess;
 import dev.vez.engine.group.GroupStatus;
 import dev.vez.ports.peers.NodeTls;
@@ -132,7 +132,7 @@ public final class VezServer implements AutoCloseable {
     if (config.isInCluster()) {
       member = Optional.of(join(folder, damage, telemetry));
     } else {
-      ClusterBootstrap.checkAlone(folder);
+      ClusterBootstrap.checkStandalone(folder);
     }
     ServerComponent parts = recover(folder, member, certificate, telemetry, audit);
     parts.access().start();
@@ -157,8 +157,8 @@ public final class VezServer implements AutoCloseable {
               if (isServing) {
                 systemd.ready();
               }
-              for (Engine engine : parts.node().engines()) {
-                if (engine.status() instanceof GroupStatus.Failed(var cause)) {
+              for (GroupServices services : parts.node().groupServices()) {
+                if (services.status() instanceof GroupStatus.Failed(var cause)) {
                   fatal(cause).ifPresent(this::stopBecauseOf);
                 }
               }
@@ -177,7 +177,7 @@ public final class VezServer implements AutoCloseable {
   private ClusterMember join(
       DataFolder folder, @Nullable StartFailure damage, BrokerTelemetry telemetry) {
     NodeTls tls = nodeTls(telemetry);
-    GrpcPeerTransport peers = new GrpcPeerTransport(tls, ThisProgram.VERSION);
+    GrpcPeerTransport peers = new GrpcPeerTransport(tls, CurrentVersion.VERSION);
     undo.push(peers::close);
     ClusterBootstrap bootstrap = new ClusterBootstrap(folder, config, peers);
     if (damage != null) {
@@ -237,7 +237,7 @@ public final class VezServer implements AutoCloseable {
       checkAccess(address, access.isKeyRequired());
     } else {
       // A new node does not know yet whether the cluster requires keys.
-      access.whenInformed(() -> checkAccess(address, access.isKeyRequired()));
+      access.whenKeyPolicyKnown(() -> checkAccess(address, access.isKeyRequired()));
     }
   }
 
@@ -355,7 +355,10 @@ public final class VezServer implements AutoCloseable {
     if (failure instanceof UnsupportedMachineVersionException) {
       return Optional.of(
           new StartFailure(
-              "cannot continue with " + ThisProgram.VERSION.release() + ": " + failure.getMessage(),
+              "cannot continue with "
+                  + CurrentVersion.VERSION.release()
+                  + ": "
+                  + failure.getMessage(),
               failure));
     }
     return RecoveryAdvice.forDamage(

@@ -127,7 +127,7 @@ public final class PeerTrust extends X509ExtendedTrustManager {
   }
 
   @Override
-  public void checkClientTrusted(X509Certificate[] chain, String type, SSLEngine engine)
+  public void checkClientTrusted(X509Certificate[] chain, String type, SSLEngine services)
       throws CertificateException {
     checkClientTrusted(chain, type);
   }
@@ -139,7 +139,7 @@ public final class PeerTrust extends X509ExtendedTrustManager {
   }
 
   @Override
-  public void checkServerTrusted(X509Certificate[] chain, String type, SSLEngine engine)
+  public void checkServerTrusted(X509Certificate[] chain, String type, SSLEngine services)
       throws CertificateException {
     checkServerTrusted(chain, type);
   }

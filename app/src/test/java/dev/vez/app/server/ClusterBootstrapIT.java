@@ -7,7 +7,7 @@ import dev.vez.adapters.grpc.peers.GrpcPeerTransport;
 import dev.vez.adapters.rocksdb.database.Durability;
 import dev.vez.adapters.rocksdb.database.RocksDbOptions;
 import dev.vez.app.config.Config;
-import dev.vez.app.runtime.ThisProgram;
+import dev.vez.app.runtime.CurrentVersion;
 import dev.vez.app.tls.GeneratedSecret;
 import dev.vez.app.tls.NodeCertificate;
 import dev.vez.client.BrokerAddress;
@@ -158,7 +158,7 @@ final class ClusterBootstrapIT {
       assertThatThrownBy(joining::establish)
           .isInstanceOf(StartFailure.class)
           .hasMessageContainingAll(
-              "rejected this node", "vez 9.9.9", ThisProgram.VERSION.describe());
+              "rejected this node", "vez 9.9.9", CurrentVersion.VERSION.describe());
       var admin = ClusterAdminGrpc.newBlockingStub(client.unwrap(Channel.class));
       Supplier<String> status =
           () -> admin.getStatus(GetStatusRequest.getDefaultInstance()).toString();

@@ -5,7 +5,7 @@ import dev.vez.benchmarks.ClusterUnderTest;
 import dev.vez.benchmarks.Percentiles;
 import dev.vez.benchmarks.RawCalls;
 import dev.vez.benchmarks.suite.report.Figures;
-import dev.vez.cli.cluster.CatchUp;
+import dev.vez.cli.cluster.CatchUpTracker;
 import dev.vez.client.ConsumeOptions;
 import dev.vez.client.Consumer;
 import dev.vez.client.Message;
@@ -231,7 +231,7 @@ final class MultiRaft implements Workload {
   }
 
   private static void awaitSync(ClusterUnderTest cluster) throws InterruptedException {
-    CatchUp catchUp = new CatchUp();
+    CatchUpTracker catchUp = new CatchUpTracker();
     VezClient client = cluster.client(1);
     ClusterUnderTest.awaitStatus(
         "all groups to catch up",

@@ -43,7 +43,7 @@ final class AuthAclGetCommand extends BrokerCommand {
       out().println("Superadmin: yes");
     } else {
       out().println("Permissions:");
-      key.getPermissionsList().forEach(each -> out().println("  " + Permissions.text(each)));
+      key.getPermissionsList().forEach(each -> out().println("  " + PermissionsText.text(each)));
     }
   }
 }

@@ -33,13 +33,13 @@ final class AuthAclSetCommand extends BrokerCommand {
 
   @Override
   protected void check() {
-    Permissions.parse(this, permissions);
+    PermissionsText.parse(this, permissions);
   }
 
   @Override
   protected void run(BrokerSession session) {
     print(
-        Permissions.set(session, id, Permissions.parse(this, permissions)),
+        PermissionsText.set(session, id, PermissionsText.parse(this, permissions)),
         "ACL updated for key " + TerminalText.of(id));
   }
 }

@@ -64,11 +64,11 @@ final class AuthCreateCommand extends BrokerCommand {
       throw usageError(
           "--superadmin cannot be combined with --perm: a superadmin has all permissions");
     }
-    List<Permission> parsed = Permissions.parse(this, permissions);
+    List<Permission> parsed = PermissionsText.parse(this, permissions);
     if ("".equals(tenant)) {
       throw usageError("--tenant must not be empty");
     }
-    if (tenant != null && (superadmin || !Permissions.areOnlyProduce(parsed))) {
+    if (tenant != null && (superadmin || !PermissionsText.areOnlyProduce(parsed))) {
       throw usageError("--tenant: a tenant-bound API key can only have produce permissions");
     }
   }
@@ -92,7 +92,7 @@ final class AuthCreateCommand extends BrokerCommand {
 
   private void grant(BrokerSession session, CreateApiKeyResponse created) {
     try {
-      Permissions.set(session, created.getKeyId(), Permissions.parse(this, permissions));
+      PermissionsText.set(session, created.getKeyId(), PermissionsText.parse(this, permissions));
     } catch (CommandFailure failure) {
       print(created);
       throw new CommandFailure(

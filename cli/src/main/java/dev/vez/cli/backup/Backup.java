@@ -2,7 +2,7 @@ package dev.vez.cli.backup;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
-import dev.vez.app.runtime.ThisProgram;
+import dev.vez.app.runtime.CurrentVersion;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.ArrayList;
@@ -103,11 +103,11 @@ record Backup(
 
   /** Returns why this program cannot restore the backup even if it is intact; empty if it can. */
   Optional<String> versionProblem() {
-    return ThisProgram.VERSION.supports(machineVersion)
+    return CurrentVersion.VERSION.supports(machineVersion)
         ? Optional.empty()
         : Optional.of(
             "it was created by %s with machine version %d, but this is %s; use the version that created it"
-                .formatted(version, machineVersion, ThisProgram.VERSION.describe()));
+                .formatted(version, machineVersion, CurrentVersion.VERSION.describe()));
   }
 
   /** Returns the content of the manifest. */
@@ -134,7 +134,7 @@ record Backup(
   }
 
   private static String checksumLine(String text) {
-    return "sha256 " + Sha256.of(text.getBytes(US_ASCII)) + "\n";
+    return "sha256 " + Checksums.of(text.getBytes(US_ASCII)) + "\n";
   }
 
   /**

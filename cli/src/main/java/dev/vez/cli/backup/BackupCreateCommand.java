@@ -141,8 +141,8 @@ final class BackupCreateCommand extends BrokerCommand {
                 broker,
                 backup.queues(),
                 backup.messages(),
-                backup.bytes() / Progress.MIB,
-                bytesOf(missing) / Progress.MIB));
+                backup.bytes() / CopyProgress.MIB,
+                bytesOf(missing) / CopyProgress.MIB));
     backups
         .warningOfAnother(broker)
         .ifPresent(
@@ -178,7 +178,8 @@ final class BackupCreateCommand extends BrokerCommand {
       throws IOException {
     List<CheckpointFile> missing =
         all.files().stream().filter(file -> !files.containsKey(file)).toList();
-    try (Progress progress = new Progress(bytesOf(missing), rate * Progress.MIB, terminal())) {
+    try (CopyProgress progress =
+        new CopyProgress(bytesOf(missing), rate * CopyProgress.MIB, terminal())) {
       for (CheckpointFile file : missing) {
         LongFunction<ByteString> parts =
             offset -> {
@@ -241,7 +242,8 @@ final class BackupCreateCommand extends BrokerCommand {
     if (isQuick) {
       return shared;
     }
-    try (Progress progress = new Progress(bytesOf(shared.keySet()), Long.MAX_VALUE, terminal())) {
+    try (CopyProgress progress =
+        new CopyProgress(bytesOf(shared.keySet()), Long.MAX_VALUE, terminal())) {
       for (Map.Entry<CheckpointFile, StoredFile> each : Map.copyOf(shared).entrySet()) {
         CheckpointFile file = each.getKey();
         Optional<String> problem = backups.problem(each.getValue());

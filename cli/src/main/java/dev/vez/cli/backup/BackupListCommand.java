@@ -23,7 +23,7 @@ final class BackupListCommand extends BackupSubcommand {
           each.broker(),
           each.queues(),
           each.messages(),
-          each.bytes() / Progress.MIB,
+          each.bytes() / CopyProgress.MIB,
           each.version());
     }
     table.print(out());

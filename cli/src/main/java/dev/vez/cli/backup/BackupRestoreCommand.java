@@ -69,7 +69,7 @@ final class BackupRestoreCommand extends BackupSubcommand {
     if (otherVersion.isPresent()) {
       throw new IOException(otherVersion.get());
     }
-    try (Progress progress = new Progress(backup.bytes(), Long.MAX_VALUE, terminal())) {
+    try (CopyProgress progress = new CopyProgress(backup.bytes(), Long.MAX_VALUE, terminal())) {
       backups.extract(backup, folder, progress);
     }
     RestoredFolder.Contents contents = folder.restore(backup.digests());

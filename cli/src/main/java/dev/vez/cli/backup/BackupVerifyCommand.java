@@ -71,7 +71,7 @@ final class BackupVerifyCommand extends BackupSubcommand {
             .collect(Collectors.toSet());
     long bytes = files.stream().mapToLong(StoredFile::bytes).sum();
     Map<StoredFile, String> damaged = new HashMap<>();
-    try (Progress progress = new Progress(bytes, Long.MAX_VALUE, terminal())) {
+    try (CopyProgress progress = new CopyProgress(bytes, Long.MAX_VALUE, terminal())) {
       for (StoredFile file : files) {
         backups.problem(file).ifPresent(problem -> damaged.put(file, problem));
         progress.add(file.bytes());

@@ -198,7 +198,7 @@ final class Backups {
    */
   StoredFile store(CheckpointFile file, Content content) throws IOException {
     String name = nameOf(file);
-    MessageDigest digest = Sha256.begin();
+    MessageDigest digest = Checksums.begin();
     Content digested =
         () -> {
           digest.reset();
@@ -208,13 +208,13 @@ final class Backups {
       try (InputStream in = digested.open()) {
         in.transferTo(nullOutputStream());
       }
-      StoredFile left = new StoredFile(name, file.getBytes(), Sha256.end(digest));
+      StoredFile left = new StoredFile(name, file.getBytes(), Checksums.end(digest));
       if (problem(left).isEmpty()) {
         return left;
       }
     }
     target.write(name, file.getBytes(), digested);
-    StoredFile stored = new StoredFile(name, file.getBytes(), Sha256.end(digest));
+    StoredFile stored = new StoredFile(name, file.getBytes(), Checksums.end(digest));
     Optional<String> problem = problem(stored);
     if (problem.isPresent()) {
       throw new IOException(NOT_READ_BACK + problem.get());
@@ -286,7 +286,7 @@ final class Backups {
   }
 
   /** Copies the files of a backup to the folders for checkpoints, and verifies them. */
-  void extract(Backup backup, RestoredFolder folder, Progress progress) throws IOException {
+  void extract(Backup backup, RestoredFolder folder, CopyProgress progress) throws IOException {
 
     for (StoredFile file : backup.files()) {
       Path checkpoint = Files.createDirectories(folder.checkpoint(file.group()));
@@ -298,12 +298,12 @@ final class Backups {
   }
 
   private void copy(StoredFile file, OutputStream out) throws IOException {
-    MessageDigest digest = Sha256.begin();
+    MessageDigest digest = Checksums.begin();
     long bytes;
     try (InputStream in = target.read(file.stored())) {
       bytes = in.transferTo(new DigestOutputStream(out, digest));
     }
-    if (bytes != file.bytes() || !Sha256.end(digest).equals(file.sha256())) {
+    if (bytes != file.bytes() || !Checksums.end(digest).equals(file.sha256())) {
       throw new IOException(file.stored() + " is damaged");
     }
   }

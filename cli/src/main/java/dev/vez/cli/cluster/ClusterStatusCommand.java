@@ -98,7 +98,7 @@ final class ClusterStatusCommand extends ClusterSubcommand {
 
   /** Waits until all replicas have caught up or some have diverged, and returns the last status. */
   private State awaitSync(BrokerSession session) {
-    CatchUp catchUp = new CatchUp();
+    CatchUpTracker catchUp = new CatchUpTracker();
     List<State> synced = new ArrayList<>();
     long passed = TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - startNanos);
     boolean isInSync =
@@ -148,7 +148,10 @@ final class ClusterStatusCommand extends ClusterSubcommand {
         out().println();
         out()
             .println(
-                "Node " + node.getNodeId() + " is " + CatchUp.describe(node.getSnapshotCopy()));
+                "Node "
+                    + node.getNodeId()
+                    + " is "
+                    + CatchUpTracker.describe(node.getSnapshotCopy()));
       }
     }
   }

@@ -1,6 +1,6 @@
 package dev.vez.cli.definitions;
 
-import dev.vez.cli.auth.Permissions;
+import dev.vez.cli.auth.PermissionsText;
 import dev.vez.domain.config.NamePatterns;
 import dev.vez.domain.config.Setting;
 import dev.vez.domain.config.SettingType;
@@ -89,7 +89,7 @@ record Definitions(
           toml.append(
               line(
                   "permissions",
-                  key.getPermissionsList().stream().map(Permissions::text).toList()));
+                  key.getPermissionsList().stream().map(PermissionsText::text).toList()));
         });
     return toml.toString();
   }

@@ -1,7 +1,7 @@
 package dev.vez.cli.definitions;
 
 import dev.vez.adapters.grpc.codec.SettingsCodec;
-import dev.vez.cli.auth.Permissions;
+import dev.vez.cli.auth.PermissionsText;
 import dev.vez.cli.definitions.Definitions.Layers;
 import dev.vez.cli.support.CommandFailure;
 import dev.vez.cli.support.FileReadFailure;
@@ -201,7 +201,7 @@ final class DefinitionsReader {
       return;
     }
     try {
-      permissions.forEach(text -> key.addPermissions(Permissions.parse(text)));
+      permissions.forEach(text -> key.addPermissions(PermissionsText.parse(text)));
     } catch (IllegalArgumentException invalid) {
       problem(below(table, "permissions"), String.valueOf(invalid.getMessage()));
     }

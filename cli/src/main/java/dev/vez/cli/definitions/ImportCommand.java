@@ -1,13 +1,13 @@
 package dev.vez.cli.definitions;
 
-import dev.vez.cli.auth.Permissions;
+import dev.vez.cli.auth.PermissionsText;
 import dev.vez.cli.support.BrokerCommand;
 import dev.vez.cli.support.BrokerSession;
 import dev.vez.cli.support.CommandFailure;
 import dev.vez.cli.support.Confirmation;
 import dev.vez.cli.support.OutputFormat;
 import dev.vez.cli.support.TerminalText;
-import dev.vez.domain.catalogue.NameOwners;
+import dev.vez.domain.catalogue.GroupOwnership;
 import dev.vez.domain.config.NamePatterns;
 import dev.vez.domain.config.Target;
 import dev.vez.domain.record.DirectoryRecord;
@@ -132,7 +132,7 @@ public final class ImportCommand extends BrokerCommand {
 
   /** Whether a named group of the file or the broker owns the target's queue. */
   private boolean hasGroup(Target target, BrokerState present) {
-    String queue = NameOwners.baseName(target.queue());
+    String queue = GroupOwnership.baseName(target.queue());
     return Stream.concat(wanted.groups().values().stream(), present.patterns().values().stream())
         .anyMatch(patterns -> NamePatterns.covers(patterns.queues(), queue));
   }
@@ -223,7 +223,7 @@ public final class ImportCommand extends BrokerCommand {
             throw new CommandFailure(
                 "the tenant of an API key cannot change; revoke the key first");
           }
-          if (!key.getTenant().isEmpty() && !Permissions.areOnlyProduce(permissions)) {
+          if (!key.getTenant().isEmpty() && !PermissionsText.areOnlyProduce(permissions)) {
             throw new CommandFailure("a tenant-bound API key can only produce");
           }
           requireNoProblem(
@@ -239,13 +239,13 @@ public final class ImportCommand extends BrokerCommand {
         check,
         () -> {
           check.run();
-          Permissions.set(session, key.getKeyId(), permissions);
+          PermissionsText.set(session, key.getKeyId(), permissions);
         });
   }
 
   private static String text(List<Permission> permissions) {
     return permissions.stream()
-        .map(Permissions::text)
+        .map(PermissionsText::text)
         .distinct()
         .sorted()
         .collect(Collectors.joining("\n"));
@@ -290,7 +290,8 @@ public final class ImportCommand extends BrokerCommand {
         command.append(" --tenant \"").append(key.getTenant()).append('"');
       }
       key.getPermissionsList()
-          .forEach(each -> command.append(" --perm \"").append(Permissions.text(each)).append('"'));
+          .forEach(
+              each -> command.append(" --perm \"").append(PermissionsText.text(each)).append('"'));
       note("Note: there is no such API key yet; create it: " + TerminalText.of(command.toString()));
     }
   }

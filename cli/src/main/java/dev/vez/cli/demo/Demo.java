@@ -129,7 +129,10 @@ public final class Demo {
   private void explain() {
     out.println(
         "A noisy tenant publishes %s messages. Then %d quiet tenants publish %d each."
-            .formatted(DemoTable.number(noisyMessages), Lane.QUIET_TENANTS, Lane.QUIET_MESSAGES));
+            .formatted(
+                DemoTable.number(noisyMessages),
+                QueueStatistics.QUIET_TENANTS,
+                QueueStatistics.QUIET_MESSAGES));
     out.println(
         "Two queues get the same messages. Each queue has %d workers, which take %d ms per"
                 .formatted(WORKERS, WORK.toMillis())
@@ -159,7 +162,8 @@ public final class Demo {
     out.println(
         "Published 2 x %s messages in %s, each durable before it was acknowledged."
             .formatted(
-                DemoTable.number(noisy + Lane.QUIET_TENANTS * Lane.QUIET_MESSAGES),
+                DemoTable.number(
+                    noisy + QueueStatistics.QUIET_TENANTS * QueueStatistics.QUIET_MESSAGES),
                 DemoTable.seconds(System.nanoTime() - start)));
     out.println();
     out.flush();
@@ -175,13 +179,14 @@ public final class Demo {
     Semaphore room = new Semaphore(PIPELINE);
     int noisy = 0;
     while (noisy < noisyMessages
-        && (noisy < Lane.FIRST_DELIVERIES || System.nanoTime() - start < PUBLISH_LIMIT.toNanos())) {
-      publish(client, room, Lane.NOISY, noisy);
+        && (noisy < QueueStatistics.FIRST_DELIVERIES
+            || System.nanoTime() - start < PUBLISH_LIMIT.toNanos())) {
+      publish(client, room, QueueStatistics.NOISY, noisy);
       noisy++;
     }
-    for (int i = 0; i < Lane.QUIET_MESSAGES; i++) {
-      for (int tenant = 1; tenant <= Lane.QUIET_TENANTS; tenant++) {
-        publish(client, room, Lane.QUIET + tenant, i);
+    for (int i = 0; i < QueueStatistics.QUIET_MESSAGES; i++) {
+      for (int tenant = 1; tenant <= QueueStatistics.QUIET_TENANTS; tenant++) {
+        publish(client, room, QueueStatistics.QUIET + tenant, i);
       }
     }
     room.acquire(PIPELINE);
@@ -215,14 +220,14 @@ public final class Demo {
    */
   private long work(VezClient client, int noisy, Duration limit, Supplier<String> halfway)
       throws InterruptedException {
-    Lane turns = new Lane(TURNS, noisy);
-    Lane arrival = new Lane(ARRIVAL, noisy);
+    QueueStatistics turns = new QueueStatistics(TURNS, noisy);
+    QueueStatistics arrival = new QueueStatistics(ARRIVAL, noisy);
     int half = turns.left();
     DemoScreen screen = new DemoScreen(out, terminal, new DemoTable(turns, arrival));
     long began = System.nanoTime();
     List<Consumer> workers = new ArrayList<>();
     for (int i = 0; i < WORKERS; i++) {
-      for (Lane lane : List.of(turns, arrival)) {
+      for (QueueStatistics lane : List.of(turns, arrival)) {
         Consumer worker =
             client.consume(
                 lane.queue(),
@@ -251,7 +256,7 @@ public final class Demo {
     return lost(client, turns) + lost(client, arrival);
   }
 
-  private void work(Lane lane, Job job, long began) {
+  private void work(QueueStatistics lane, Job job, long began) {
     String tenant = job.headers().getOrDefault(TENANT, "");
     String id = job.id();
     lane.delivered(tenant, id, System.nanoTime() - began);
@@ -259,7 +264,7 @@ public final class Demo {
     lane.done(tenant, id, System.nanoTime() - began);
   }
 
-  private static long lost(VezClient client, Lane lane) {
+  private static long lost(VezClient client, QueueStatistics lane) {
     long depth =
         VezAdminGrpc.newBlockingStub(client.unwrap(Channel.class))
             .withDeadlineAfter(Duration.ofSeconds(30))

@@ -9,10 +9,10 @@ final class DemoTable {
 
   private static final double NANOS_PER_SECOND = 1e9;
 
-  private final Lane turns;
-  private final Lane arrival;
+  private final QueueStatistics turns;
+  private final QueueStatistics arrival;
 
-  DemoTable(Lane turns, Lane arrival) {
+  DemoTable(QueueStatistics turns, QueueStatistics arrival) {
     this.turns = turns;
     this.arrival = arrival;
   }
@@ -22,8 +22,8 @@ final class DemoTable {
     List<String> lines = new ArrayList<>();
     lines.add("%-16s   %-31s   %s".formatted("", "FAIR SCHEDULING (VEZ)", "IN ORDER OF ARRIVAL"));
     lines.add("%-8s%8s   %s   %s".formatted("TENANT", "SENT", laneHead(), laneHead()));
-    List<Lane.Figures> left = turns.figures();
-    List<Lane.Figures> right = arrival.figures();
+    List<QueueStatistics.Figures> left = turns.figures();
+    List<QueueStatistics.Figures> right = arrival.figures();
     for (int i = 0; i < left.size(); i++) {
       lines.add(
           "%-8s%8s   %s   %s"
@@ -37,10 +37,11 @@ final class DemoTable {
   }
 
   private static String laneHead() {
-    return "%9s%10s%12s".formatted("FIRST " + Lane.FIRST_DELIVERIES, "DELIVERED", "MEAN WAIT");
+    return "%9s%10s%12s"
+        .formatted("FIRST " + QueueStatistics.FIRST_DELIVERIES, "DELIVERED", "MEAN WAIT");
   }
 
-  private static String cells(Lane.Figures figures, long elapsedNanos) {
+  private static String cells(QueueStatistics.Figures figures, long elapsedNanos) {
     String wait =
         figures.taken() == 0
             ? "> " + seconds(elapsedNanos)
@@ -61,13 +62,13 @@ final class DemoTable {
                 when(arrival.figures().subList(0, 1))));
   }
 
-  private static List<Lane.Figures> quiet(Lane lane) {
+  private static List<QueueStatistics.Figures> quiet(QueueStatistics lane) {
     return lane.figures().subList(1, lane.figures().size());
   }
 
-  private static String when(List<Lane.Figures> figures) {
+  private static String when(List<QueueStatistics.Figures> figures) {
     int left = figures.stream().mapToInt(each -> each.sent() - each.done()).sum();
-    long last = figures.stream().mapToLong(Lane.Figures::lastNanos).max().orElse(0);
+    long last = figures.stream().mapToLong(QueueStatistics.Figures::lastNanos).max().orElse(0);
     return left == 0 ? "done after " + seconds(last) : number(left) + " still pending";
   }
 

@@ -1,6 +1,6 @@
 package dev.vez.cli.demo;
 
-import dev.vez.cli.cluster.CatchUp;
+import dev.vez.cli.cluster.CatchUpTracker;
 import dev.vez.cli.support.Columns;
 import dev.vez.cli.support.Polling;
 import dev.vez.client.Settings;
@@ -35,7 +35,7 @@ public final class GroupsDemo {
       List.of("billing", "emails", "exports", "images", "reports", "webhooks");
   private static final int VICTIM = 2;
   private static final Duration PHASE = Duration.ofSeconds(5);
-  private static final int PATIENCE_SECONDS = 60;
+  private static final int TIMEOUT_SECONDS = 60;
 
   /** Short, so that messages leased before the kill are delivered again during the demo. */
   private static final Settings SETTINGS = Settings.of().visibilityTimeout(Duration.ofSeconds(2));
@@ -67,7 +67,7 @@ public final class GroupsDemo {
         cluster.restart(VICTIM);
         awaitSync(client);
         say("\nNode %d has restarted, and caught up in all groups.".formatted(VICTIM));
-        var _ = Polling.until(PATIENCE_SECONDS, () -> missing() == 0);
+        var _ = Polling.until(TIMEOUT_SECONDS, () -> missing() == 0);
         long lost = missing();
         say("Accepted messages that were lost: " + lost);
         return lost;
@@ -125,13 +125,13 @@ public final class GroupsDemo {
   }
 
   private static void awaitSync(VezClient client) {
-    CatchUp catchUp = new CatchUp();
+    CatchUpTracker catchUp = new CatchUpTracker();
     var cluster =
         ClusterAdminGrpc.newBlockingStub(client.unwrap(Channel.class))
             .withWaitForReady()
-            .withDeadlineAfter(Duration.ofSeconds(2 * PATIENCE_SECONDS));
+            .withDeadlineAfter(Duration.ofSeconds(2 * TIMEOUT_SECONDS));
     if (!Polling.until(
-        PATIENCE_SECONDS,
+        TIMEOUT_SECONDS,
         () ->
             catchUp.isComplete(
                 cluster.getStatus(GetStatusRequest.getDefaultInstance()), groups(client)))) {
@@ -152,7 +152,7 @@ public final class GroupsDemo {
 
   private static VezAdminGrpc.VezAdminBlockingStub admin(VezClient client) {
     return VezAdminGrpc.newBlockingStub(client.unwrap(Channel.class))
-        .withDeadlineAfter(Duration.ofSeconds(PATIENCE_SECONDS));
+        .withDeadlineAfter(Duration.ofSeconds(TIMEOUT_SECONDS));
   }
 
   private void say(String text) {

@@ -155,7 +155,7 @@ public final class ConsumeCommand extends BrokerCommand {
               .setClientTimeMs(System.currentTimeMillis())
               .build();
       List<Delivery> deliveries =
-          callPatiently(session, VezServiceGrpc.getReceiveMethod(), request).getDeliveriesList();
+          callWithRetries(session, VezServiceGrpc.getReceiveMethod(), request).getDeliveriesList();
       if (!deliveries.isEmpty()) {
         left -= printAndSettle(session, deliveries);
       } else if (timeout != null && millisUntilTimeout() <= 0) {
@@ -215,7 +215,7 @@ public final class ConsumeCommand extends BrokerCommand {
     }
     SettleRequest.Builder request = SettleRequest.newBuilder().setQueue(queue);
     request.addExtendsBuilder().setLeaseId(delivery.getLeaseId()).setDurationMs(timeoutMillis);
-    return callPatiently(session, VezServiceGrpc.getSettleMessagesMethod(), request.build())
+    return callWithRetries(session, VezServiceGrpc.getSettleMessagesMethod(), request.build())
             .getResultsList()
             .contains(SettleStatus.SETTLE_STATUS_SETTLED)
         && System.currentTimeMillis() - nowMillis < timeoutMillis;
@@ -237,7 +237,7 @@ public final class ConsumeCommand extends BrokerCommand {
       }
     }
     SettleResponse response =
-        callPatiently(session, VezServiceGrpc.getSettleMessagesMethod(), request.build());
+        callWithRetries(session, VezServiceGrpc.getSettleMessagesMethod(), request.build());
     if (response.hasFailure()) {
       report(response.getFailure());
     }
@@ -285,7 +285,8 @@ public final class ConsumeCommand extends BrokerCommand {
   }
 
   /** Repeats a call while the broker is unavailable, until Ctrl-C or the timeout. */
-  private <Q, R> R callPatiently(BrokerSession session, MethodDescriptor<Q, R> method, Q request) {
+  private <Q, R> R callWithRetries(
+      BrokerSession session, MethodDescriptor<Q, R> method, Q request) {
     for (boolean isRetry = false; ; isRetry = true) {
       try {
         R response = session.call(method, request);

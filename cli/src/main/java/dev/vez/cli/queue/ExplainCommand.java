@@ -101,7 +101,7 @@ public final class ExplainCommand extends BrokerCommand {
   private void printForPeople(ExplainResponse explanation) {
     for (Problem problem : explanation.getProblemsList()) {
       ActivityTexts.print(List.of(problem), out());
-      NextSteps.of(problem, queue).forEach(line -> out().println("  " + line));
+      RepairHints.of(problem, queue).forEach(line -> out().println("  " + line));
     }
     if (tenant == null || explanation.getState() != QueueState.QUEUE_STATE_DELIVERING) {
       out().println(WaitTexts.of(explanation, queue));

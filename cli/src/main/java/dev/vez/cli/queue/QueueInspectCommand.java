@@ -1,6 +1,6 @@
 package dev.vez.cli.queue;
 
-import dev.vez.cli.settings.SettingsTable;
+import dev.vez.cli.settings.SettingsPrinter;
 import dev.vez.cli.support.BrokerCommand;
 import dev.vez.cli.support.BrokerSession;
 import dev.vez.cli.support.Columns;
@@ -77,7 +77,7 @@ final class QueueInspectCommand extends BrokerCommand {
               ? state
               : state + ": " + TerminalText.of(script.getReason()));
     }
-    print(SettingsTable.ofChanged(settings, "  "));
+    print(SettingsPrinter.ofChanged(settings, "  "));
   }
 
   private void printTenants(ExplainResponse explanation) {

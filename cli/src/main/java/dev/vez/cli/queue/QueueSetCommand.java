@@ -1,6 +1,6 @@
 package dev.vez.cli.queue;
 
-import dev.vez.cli.settings.SettingsTable;
+import dev.vez.cli.settings.SettingsPrinter;
 import dev.vez.cli.settings.ValuesCommand;
 import dev.vez.cli.support.BrokerSession;
 import dev.vez.protos.vez.v1.OverrideRequest;
@@ -58,7 +58,7 @@ final class QueueSetCommand extends ValuesCommand {
 
   private void preview(BrokerSession session, SettingsView result) {
     if (!given().hasOnEnqueue()) {
-      print(result, _ -> SettingsTable.ofChanged(result, "").print(out()));
+      print(result, _ -> SettingsPrinter.ofChanged(result, "").print(out()));
       return;
     }
     PreviewScriptRequest request =

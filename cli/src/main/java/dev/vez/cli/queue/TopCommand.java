@@ -46,12 +46,12 @@ public final class TopCommand extends BrokerCommand {
   private static final int ROWS_MAX = 14;
 
   /** Moves to the first line. Long lines are then cut at the margin, and do not wrap. */
-  private static final String START_PICTURE = "\u001b[H\u001b[?7l";
+  private static final String START_FRAME = "\u001b[H\u001b[?7l";
 
   private static final String END_LINE = "\u001b[K\n";
 
   /** Clears what is left of a longer frame, and lets lines wrap again. */
-  private static final String END_PICTURE = "\u001b[J\u001b[?7h";
+  private static final String END_FRAME = "\u001b[J\u001b[?7h";
 
   @Parameters(arity = "0..1", paramLabel = "QUEUE", description = "Name of the queue.")
   private String queue = "";
@@ -149,7 +149,7 @@ public final class TopCommand extends BrokerCommand {
     if (once || !isTerminal()) {
       out().print(picture);
     } else {
-      out().print(START_PICTURE + picture.toString().replace("\n", END_LINE) + END_PICTURE);
+      out().print(START_FRAME + picture.toString().replace("\n", END_LINE) + END_FRAME);
     }
     out().flush();
   }

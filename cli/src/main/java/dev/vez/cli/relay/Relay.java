@@ -1,6 +1,6 @@
 package dev.vez.cli.relay;
 
-import dev.vez.cli.relay.OutboxTable.RowError;
+import dev.vez.cli.relay.OutboxSql.RowError;
 import dev.vez.client.VezException;
 import dev.vez.ports.telemetry.LogThrottle;
 import io.grpc.Channel;
@@ -31,7 +31,7 @@ final class Relay {
 
   private static final long RECONNECT_MILLIS = 500;
 
-  private final Database database;
+  private final DatabaseAddress database;
   private final Channel channel;
   private final RoundRobin turns = new RoundRobin();
   private final Duration pollInterval;
@@ -41,7 +41,7 @@ final class Relay {
   private final LogThrottle rowLog = new LogThrottle();
   private volatile boolean isHealthy;
 
-  Relay(Database database, Channel channel, Duration pollInterval) {
+  Relay(DatabaseAddress database, Channel channel, Duration pollInterval) {
     this.database = database;
     this.channel = channel;
     this.pollInterval = pollInterval;
@@ -63,13 +63,13 @@ final class Relay {
       try (BrokerStream stream = new BrokerStream(channel)) {
         // A relay that cannot reach the broker must leave the lock to the others.
         stream.awaitOpen(deadline());
-        try (OutboxTable table = new OutboxTable(database);
+        try (OutboxSql table = new OutboxSql(database);
             GroupStreams streams = new GroupStreams(channel, stream)) {
           table.verify();
           poll(table, streams);
         }
       } catch (SQLException failure) {
-        reportOutage(Database.describe(failure));
+        reportOutage(DatabaseAddress.describe(failure));
       } catch (StatusRuntimeException failure) {
         reportBrokerOutage(failure);
       }
@@ -81,7 +81,7 @@ final class Relay {
     stop.countDown();
   }
 
-  private void poll(OutboxTable table, GroupStreams streams)
+  private void poll(OutboxSql table, GroupStreams streams)
       throws SQLException, InterruptedException {
     long pauseNanos = 0;
     while (!stop.await(pauseNanos, TimeUnit.NANOSECONDS)) {
@@ -93,7 +93,7 @@ final class Relay {
   }
 
   /** Gives each flow a turn, unless another relay takes over. Returns whether any row was due. */
-  private boolean visitAllFlows(OutboxTable table, GroupStreams streams)
+  private boolean visitAllFlows(OutboxSql table, GroupStreams streams)
       throws SQLException, InterruptedException {
     boolean wasBusy = false;
     boolean hasLock;
@@ -114,9 +114,9 @@ final class Relay {
     return wasBusy;
   }
 
-  private void relay(List<Row> rows, OutboxTable table, GroupStreams streams, Deadline deadline)
+  private void relay(List<Row> rows, OutboxSql table, GroupStreams streams, Deadline deadline)
       throws SQLException, InterruptedException {
-    Round round = new Round();
+    RowPublisher round = new RowPublisher();
     Deadline slow = Deadline.after(1, TimeUnit.SECONDS);
     boolean wasFast = false;
     try {
@@ -128,7 +128,7 @@ final class Relay {
     }
   }
 
-  private void commit(OutboxTable table, Round round) throws SQLException {
+  private void commit(OutboxSql table, RowPublisher round) throws SQLException {
     table.settle(round.published(), round.errors());
     table.commit();
     published.addAndGet(round.published().size());

@@ -69,7 +69,7 @@ public final class RelayCommand extends BaseCommand {
   @Override
   public Integer call() throws IOException, InterruptedException {
     if (printSchema) {
-      out().print(OutboxTable.schema());
+      out().print(OutboxSql.schema());
       return 0;
     }
     if (pollInterval.isZero() || pollInterval.compareTo(Duration.ofSeconds(10)) > 0) {
@@ -79,7 +79,7 @@ public final class RelayCommand extends BaseCommand {
         http == null
             ? null
             : HostAndPort.parse(http).orElseThrow(() -> usageError("--http must be HOST:PORT"));
-    Database database;
+    DatabaseAddress database;
     VezClient client;
     try {
       database = database();
@@ -98,21 +98,21 @@ public final class RelayCommand extends BaseCommand {
     return 0;
   }
 
-  private Database database() {
+  private DatabaseAddress database() {
     String given = url == null ? environment().get("VEZ_POSTGRES_URL") : url;
     if (given == null) {
       throw usageError("Name the database with --postgres URL or VEZ_POSTGRES_URL");
     }
-    return new Database(given, environment().get("PGPASSWORD"));
+    return new DatabaseAddress(given, environment().get("PGPASSWORD"));
   }
 
   /** Fails if the configuration is wrong, but not if the database is down. */
-  private static void verify(Database database) {
-    try (OutboxTable table = new OutboxTable(database)) {
+  private static void verify(DatabaseAddress database) {
+    try (OutboxSql table = new OutboxSql(database)) {
       table.verify();
     } catch (SQLException failure) {
-      if (Database.isMisconfigured(failure)) {
-        throw new CommandFailure(Database.describe(failure), failure);
+      if (DatabaseAddress.isMisconfigured(failure)) {
+        throw new CommandFailure(DatabaseAddress.describe(failure), failure);
       }
     }
   }

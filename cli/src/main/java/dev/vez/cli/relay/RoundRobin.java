@@ -1,7 +1,7 @@
 package dev.vez.cli.relay;
 
-import dev.vez.cli.relay.OutboxTable.Head;
-import dev.vez.cli.relay.OutboxTable.Share;
+import dev.vez.cli.relay.OutboxSql.Head;
+import dev.vez.cli.relay.OutboxSql.Share;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
@@ -21,7 +21,7 @@ final class RoundRobin {
   private int rows = ROWS_MAX;
 
   /** Locks and returns the next rows. They fit into {@code bytesMax}, unless there is only one. */
-  List<Row> take(OutboxTable table, int bytesMax, Predicate<String> isQueuePaused)
+  List<Row> take(OutboxSql table, int bytesMax, Predicate<String> isQueuePaused)
       throws SQLException {
     List<Head> heads = table.heads(next, ROWS_MAX + 1);
     next = Flow.FIRST;
@@ -55,7 +55,7 @@ final class RoundRobin {
   }
 
   private static long size(Head head) {
-    return head.bytes() + OutboxTable.ROW_OVERHEAD_BYTES;
+    return head.bytes() + OutboxSql.ROW_OVERHEAD_BYTES;
   }
 
   /** Whether the last round has reached the last flow. */

@@ -16,12 +16,12 @@ final class StatusServer implements AutoCloseable {
 
   private static final Logger LOG = LoggerFactory.getLogger(StatusServer.class);
 
-  private final Database database;
+  private final DatabaseAddress database;
   private final Relay relay;
   private final HttpServer server;
 
   /** Starts listening. */
-  StatusServer(HostAndPort address, Database database, Relay relay) {
+  StatusServer(HostAndPort address, DatabaseAddress database, Relay relay) {
     this.database = database;
     this.relay = relay;
     System.setProperty("jdk.httpserver.maxConnections", "100");
@@ -57,8 +57,8 @@ final class StatusServer implements AutoCloseable {
                 relay.isHealthy() ? 1 : 0)
             + metric(
                 "published_total", "counter", "Rows published by this relay", relay.published());
-    try (OutboxTable table = new OutboxTable(database)) {
-      OutboxTable.Backlog backlog = table.backlog();
+    try (OutboxSql table = new OutboxSql(database)) {
+      OutboxSql.Backlog backlog = table.backlog();
       return page
           + metric(
               "oldest_row_age_seconds",
@@ -67,7 +67,7 @@ final class StatusServer implements AutoCloseable {
               backlog.oldestSeconds())
           + metric("rejected_rows", "gauge", "Rows that need repair", backlog.rejected());
     } catch (SQLException failure) {
-      LOG.warn("The table's metrics are omitted. {}", Database.describe(failure));
+      LOG.warn("The table's metrics are omitted. {}", DatabaseAddress.describe(failure));
       return page;
     }
   }

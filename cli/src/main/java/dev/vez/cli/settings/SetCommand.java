@@ -32,7 +32,7 @@ final class SetCommand extends ValuesCommand {
     SettingsView view =
         override(session, OverrideRequest.newBuilder().setSettings(given()).setDryRun(dryRun));
     if (dryRun) {
-      print(view, _ -> SettingsTable.ofChanged(view, "").print(out()));
+      print(view, _ -> SettingsPrinter.ofChanged(view, "").print(out()));
     } else {
       print(view, "Updated " + targetText());
     }

@@ -14,7 +14,7 @@ public final class ShowCommand extends TargetCommand {
   @Override
   protected void run(BrokerSession session) {
     SettingsView view = view(session);
-    print(view, _ -> SettingsTable.of(view, settings(), "").print(out()));
+    print(view, _ -> SettingsPrinter.of(view, settings(), "").print(out()));
     noteInheritedPause(view);
   }
 }

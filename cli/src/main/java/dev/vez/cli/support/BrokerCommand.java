@@ -35,7 +35,7 @@ public abstract class BrokerCommand extends BaseCommand {
           "Warning: the API key is sent in clear text; use an https:// address"
               + options.sources());
     }
-    return connectPatiently(options, client);
+    return connectWithRetries(options, client);
   }
 
   /** Runs a step whose errors name the variables or the context in use. */
@@ -55,7 +55,7 @@ public abstract class BrokerCommand extends BaseCommand {
     }
   }
 
-  private BrokerSession connectPatiently(BrokerOptions options, ClientOptions client) {
+  private BrokerSession connectWithRetries(BrokerOptions options, ClientOptions client) {
     long start = System.nanoTime();
     while (true) {
       try {

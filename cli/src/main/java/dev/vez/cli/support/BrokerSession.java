@@ -1,6 +1,6 @@
 package dev.vez.cli.support;
 
-import dev.vez.app.runtime.ThisProgram;
+import dev.vez.app.runtime.CurrentVersion;
 import dev.vez.client.BrokerAddress;
 import dev.vez.client.ClientOptions;
 import dev.vez.client.Producer;
@@ -83,7 +83,7 @@ public final class BrokerSession implements AutoCloseable {
             client.timeout());
     try {
       session.connect();
-      session.requireVersion(ThisProgram.VERSION::isCompatibleWith);
+      session.requireVersion(CurrentVersion.VERSION::isCompatibleWith);
       return session;
     } catch (CommandFailure failure) {
       session.close();
@@ -144,7 +144,7 @@ public final class BrokerSession implements AutoCloseable {
    * @throws CommandFailure if the broker is newer
    */
   public void requireKnownSettings() {
-    requireVersion(broker -> ThisProgram.VERSION.supports(broker.newestMachineVersion()));
+    requireVersion(broker -> CurrentVersion.VERSION.supports(broker.newestMachineVersion()));
   }
 
   private void requireVersion(Predicate<ProgramVersion> isSupported) {
@@ -172,7 +172,7 @@ public final class BrokerSession implements AutoCloseable {
     throw new CommandFailure(
         ("incompatible versions: the broker at %s runs %s, but this CLI is %s. Use a CLI of"
                 + " the same version as the broker")
-            .formatted(place, TerminalText.of(release), ThisProgram.VERSION.describe()));
+            .formatted(place, TerminalText.of(release), CurrentVersion.VERSION.describe()));
   }
 
   /** Whether the same call may succeed later, because nodes may be restarting. */

@@ -26,7 +26,7 @@ public final class Json {
       RESPONSES
           .print(response)
           .chars()
-          .forEach(c -> json.append(JsonText.isDeceptive(c) ? "\\u%04x".formatted(c) : (char) c));
+          .forEach(c -> json.append(JsonText.needsEscaping(c) ? "\\u%04x".formatted(c) : (char) c));
       return json.toString();
     } catch (InvalidProtocolBufferException e) {
       throw new IllegalArgumentException(

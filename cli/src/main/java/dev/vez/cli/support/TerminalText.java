@@ -16,7 +16,7 @@ public final class TerminalText {
   public static String ofLine(String text) {
     StringBuilder visible = new StringBuilder();
     text.codePoints()
-        .forEach(c -> visible.appendCodePoint(c != '\t' && JsonText.isDeceptive(c) ? '?' : c));
+        .forEach(c -> visible.appendCodePoint(c != '\t' && JsonText.needsEscaping(c) ? '?' : c));
     return visible.toString();
   }
 }

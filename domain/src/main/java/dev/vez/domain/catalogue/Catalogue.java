@@ -69,7 +69,7 @@ public final class Catalogue {
   private final ApiKeys apiKeys;
   private final GroupRules rules;
   private final UsedNames usedNames;
-  private final GroupDirectory directory;
+  private final DirectoryChanges directory;
   private final SingleRecord<FenceRecord> fence;
 
   /**
@@ -97,7 +97,7 @@ public final class Catalogue {
     this.rules = rules;
     this.usedNames = new UsedNames(byName.values(), settings.all());
     this.directory =
-        new GroupDirectory(
+        new DirectoryChanges(
             entry,
             new SingleRecord<>(DirectoryRecord.NONE, changes, sum),
             rules,

@@ -29,7 +29,8 @@ record UsedNames(Collection<CatalogueRecord> queues, Collection<SettingsRecord> 
                 queues.stream()
                     .map(CatalogueRecord::name)
                     .filter(
-                        name -> NamePatterns.covers(patterns.queues(), NameOwners.baseName(name)))
+                        name ->
+                            NamePatterns.covers(patterns.queues(), GroupOwnership.baseName(name)))
                     .map(name -> "queue " + name),
                 settings.stream()
                     .filter(each -> matches(each, patterns))
@@ -45,9 +46,10 @@ record UsedNames(Collection<CatalogueRecord> queues, Collection<SettingsRecord> 
   private static boolean matches(SettingsRecord record, NamePatterns patterns) {
     return switch (record.target().kind()) {
       case TENANT ->
-          NamePatterns.covers(patterns.queues(), NameOwners.baseName(record.target().queue()));
-      case LIMIT -> !patterns.limits().isEmpty() && patterns.overlaps(NameOwners.namesIn(record));
-      case QUEUE -> patterns.overlaps(NameOwners.namesIn(record));
+          NamePatterns.covers(patterns.queues(), GroupOwnership.baseName(record.target().queue()));
+      case LIMIT ->
+          !patterns.limits().isEmpty() && patterns.overlaps(GroupOwnership.namesIn(record));
+      case QUEUE -> patterns.overlaps(GroupOwnership.namesIn(record));
     };
   }
 }

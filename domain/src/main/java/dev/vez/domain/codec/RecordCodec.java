@@ -36,7 +36,6 @@ import dev.vez.domain.record.GroupRecord;
 import dev.vez.domain.record.IdempotencyKeyCheckRecord;
 import dev.vez.domain.record.IdempotencyKeyDeadlineRecord;
 import dev.vez.domain.record.IdempotencyKeyRecord;
-import dev.vez.domain.record.KeyState;
 import dev.vez.domain.record.LaneMessageRecord;
 import dev.vez.domain.record.LaneRecord;
 import dev.vez.domain.record.LaneTimerRecord;
@@ -51,6 +50,7 @@ import dev.vez.domain.record.SharedLimitRecord;
 import dev.vez.domain.record.StateRecord;
 import dev.vez.domain.record.TenantSettingsRecord;
 import dev.vez.domain.record.UniqueKeyRecord;
+import dev.vez.domain.record.UniqueKeyState;
 import java.util.List;
 import java.util.function.Function;
 
@@ -248,7 +248,8 @@ public final class RecordCodec {
       case UniqueKeyRecord r -> {
         out.fixed(1, r.message().high()).fixed(2, r.message().low()).text(3, r.tenant());
         out.number(4, r.place().micros()).position(5, r.position().index(), r.position().ordinal());
-        out.number(20, numberOf(r.place().kind())).message(22, r.state(), KeyStateCodec::write);
+        out.number(20, numberOf(r.place().kind()))
+            .message(22, r.state(), UniqueKeyStateCodec::write);
         out.text(NAME_LANE, Place.laneOf(r.place()));
       }
       case LaneRecord r -> LaneCodec.write(r, out);
@@ -467,7 +468,7 @@ public final class RecordCodec {
     long micros = in.number(4);
     MessagePosition position = in.position(5, MessagePosition::new);
     RowKind kind = in.constant(20, RowKind.values(), RecordCodec::numberOf);
-    KeyState state = in.message(22, KeyStateCodec::read);
+    UniqueKeyState state = in.message(22, UniqueKeyStateCodec::read);
     return new UniqueKeyRecord(
         queue, name, message, tenant, Place.of(micros, kind, in.text(NAME_LANE)), position, state);
   }

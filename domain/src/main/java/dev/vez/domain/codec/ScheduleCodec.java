@@ -1,7 +1,7 @@
 package dev.vez.domain.codec;
 
 import dev.vez.domain.message.Recurrence;
-import dev.vez.domain.record.KeyState.Schedule;
+import dev.vez.domain.record.UniqueKeyState.Schedule;
 import org.jspecify.annotations.Nullable;
 
 /** Encodes the rule and the state of a recurring schedule. */

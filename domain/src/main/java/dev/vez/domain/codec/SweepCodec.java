@@ -5,7 +5,7 @@ import dev.vez.domain.id.QueueId;
 import dev.vez.domain.id.SweepId;
 import dev.vez.domain.message.MessageCursor;
 import dev.vez.domain.message.MessageState;
-import dev.vez.domain.record.Erasure;
+import dev.vez.domain.record.ErasureProgress;
 import dev.vez.domain.record.Sweep;
 import dev.vez.domain.record.SweepTask;
 
@@ -97,8 +97,8 @@ final class SweepCodec {
     };
   }
 
-  static void write(Erasure erasure, FieldWriter out) {
-    Erasure.At at = erasure.at();
+  static void write(ErasureProgress erasure, FieldWriter out) {
+    ErasureProgress.At at = erasure.at();
     out.text(1, erasure.tenant()).position(2, erasure.id().index(), erasure.id().ordinal());
     out.number(4, erasure.pass()).flag(5, erasure.hasFound()).number(6, erasure.messages());
     out.position(7, at.queue().index(), at.queue().ordinal());
@@ -106,21 +106,21 @@ final class SweepCodec {
     write(11, at.next(), out);
   }
 
-  static Erasure readErasure(FieldReader in) {
-    return new Erasure(
+  static ErasureProgress readErasure(FieldReader in) {
+    return new ErasureProgress(
         in.text(1),
         in.position(2, SweepId::new),
         in.integer(4),
         in.flag(5),
         in.number(6),
-        new Erasure.At(
+        new ErasureProgress.At(
             in.position(7, QueueId::new),
-            in.constant(9, Erasure.Part.values(), SweepCodec::numberOf),
+            in.constant(9, ErasureProgress.Part.values(), SweepCodec::numberOf),
             in.number(10),
             readCursor(11, in)));
   }
 
-  private static int numberOf(Erasure.Part part) {
+  private static int numberOf(ErasureProgress.Part part) {
     return switch (part) {
       case LEASED -> 0;
       case DELAYED -> 1;

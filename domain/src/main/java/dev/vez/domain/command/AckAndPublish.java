@@ -2,8 +2,8 @@ package dev.vez.domain.command;
 
 import dev.vez.domain.id.MessageId;
 import dev.vez.domain.id.QueueId;
-import dev.vez.domain.message.KeyClaim;
 import dev.vez.domain.message.LeasedMessage;
+import dev.vez.domain.message.UniqueKeyClaim;
 import dev.vez.domain.message.WorkReport;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -53,7 +53,7 @@ public record AckAndPublish(
   public record Published(List<MessageId> skipped) implements Outcome {}
 
   /** Nothing was done, because the unique key of a message is held. The lease remains. */
-  public record Conflict(KeyClaim claim, KeyClaim.Kind rejected) implements Outcome {}
+  public record Conflict(UniqueKeyClaim claim, UniqueKeyClaim.Kind rejected) implements Outcome {}
 
   /**
    * The job was cancelled, or it was replaced and has tried to publish its own unique key. The job

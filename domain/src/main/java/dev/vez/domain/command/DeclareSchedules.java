@@ -1,8 +1,8 @@
 package dev.vez.domain.command;
 
 import dev.vez.domain.id.QueueId;
-import dev.vez.domain.message.KeyClaim;
 import dev.vez.domain.message.NewMessage;
+import dev.vez.domain.message.UniqueKeyClaim;
 import java.util.List;
 
 /**
@@ -34,7 +34,7 @@ public record DeclareSchedules(QueueId queue, List<NewMessage> schedules, long t
   public record Declared(int changed, int removed) implements Outcome {}
 
   /** Rejected: a job or a batch holds one of the keys. */
-  public record Conflict(KeyClaim claim) implements Outcome {}
+  public record Conflict(UniqueKeyClaim claim) implements Outcome {}
 
   /** Rejected: there is no memory for the new tenants. */
   public record TooManyTenants() implements Outcome {}

@@ -3,9 +3,9 @@ package dev.vez.domain.command;
 import dev.vez.domain.id.MessageId;
 import dev.vez.domain.id.QueueId;
 import dev.vez.domain.message.BacklogPart;
-import dev.vez.domain.message.KeyClaim;
 import dev.vez.domain.message.NewMessage;
 import dev.vez.domain.message.RetryKey;
+import dev.vez.domain.message.UniqueKeyClaim;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -75,7 +75,7 @@ public record PublishMessages(
     record Skipped(MessageId holder) implements MessageOutcome {}
 
     /** Rejected: another message holds the unique key. */
-    record Conflict(KeyClaim claim, KeyClaim.Kind rejected) implements MessageOutcome {}
+    record Conflict(UniqueKeyClaim claim, UniqueKeyClaim.Kind rejected) implements MessageOutcome {}
 
     /** Whether the message was added to the queue. */
     static boolean isStored(MessageOutcome outcome) {

@@ -7,7 +7,7 @@ import dev.vez.domain.id.MessagePosition;
 import dev.vez.domain.id.QueueId;
 import dev.vez.domain.id.SweepId;
 import dev.vez.domain.message.NewMessage;
-import dev.vez.domain.message.Ownership;
+import dev.vez.domain.message.RequestedTenantParser;
 import dev.vez.domain.queue.state.GroupState;
 import dev.vez.domain.queue.state.MessageQueue;
 import dev.vez.domain.queue.state.QueueDeadlines;
@@ -257,7 +257,8 @@ final class IdempotencyKeys {
     boolean hasFound = false;
     for (IdempotencyKeyCheckRecord row : page) {
       IdempotencyKeyRecord used = row.used();
-      if (used.checkMicros() == next || !Ownership.ownsKey(tenant, used.idempotencyKey())) {
+      if (used.checkMicros() == next
+          || !RequestedTenantParser.ownsKey(tenant, used.idempotencyKey())) {
         firstKept = Math.min(firstKept, used.checkMicros());
         continue;
       }

@@ -9,16 +9,16 @@ import dev.vez.domain.id.MessageId;
 import dev.vez.domain.id.MessagePosition;
 import dev.vez.domain.message.BacklogPart;
 import dev.vez.domain.message.BatchRef;
-import dev.vez.domain.message.KeyClaim;
 import dev.vez.domain.message.MessageMetadata;
 import dev.vez.domain.message.NewMessage;
 import dev.vez.domain.message.Place;
 import dev.vez.domain.message.Publication;
 import dev.vez.domain.message.RetryKey;
+import dev.vez.domain.message.UniqueKeyClaim;
 import dev.vez.domain.queue.lifecycle.BatchMembers;
-import dev.vez.domain.queue.lifecycle.KeyClaims;
-import dev.vez.domain.queue.lifecycle.Publications;
+import dev.vez.domain.queue.lifecycle.KeyedMessages;
 import dev.vez.domain.queue.lifecycle.Schedules;
+import dev.vez.domain.queue.lifecycle.UniqueKeyClaims;
 import dev.vez.domain.queue.lifecycle.WaitingMessages;
 import dev.vez.domain.queue.state.Flow;
 import dev.vez.domain.queue.state.GroupState;
@@ -38,20 +38,20 @@ final class Publisher {
 
   private final GroupState group;
   private final WaitingMessages waiting;
-  private final Publications publications;
+  private final KeyedMessages publications;
   private final Schedules schedules;
   private final IdempotencyKeys idempotencyKeys;
   private final BatchMembers members;
-  private final KeyClaims claims;
+  private final UniqueKeyClaims claims;
 
   Publisher(
       GroupState group,
       WaitingMessages waiting,
-      Publications publications,
+      KeyedMessages publications,
       Schedules schedules,
       IdempotencyKeys idempotencyKeys,
       BatchMembers members,
-      KeyClaims claims) {
+      UniqueKeyClaims claims) {
     this.group = group;
     this.waiting = waiting;
     this.publications = publications;
@@ -67,14 +67,14 @@ final class Publisher {
       return new CommandOutcome.QueueNotFound();
     }
     RetryKey retry = command.retry();
-    try (AcceptedPositions accepted =
-        retry == null ? null : new AcceptedPositions(idempotencyKeys, queue, retry)) {
+    try (RetryDeduplication accepted =
+        retry == null ? null : new RetryDeduplication(idempotencyKeys, queue, retry)) {
       return publish(queue, command, accepted);
     }
   }
 
   private PublishMessages.Outcome publish(
-      MessageQueue queue, PublishMessages command, @Nullable AcceptedPositions accepted) {
+      MessageQueue queue, PublishMessages command, @Nullable RetryDeduplication accepted) {
     List<NewMessage> messages = command.messages();
     List<MessageOutcome> outcomes = null; // Only needed if a message is not accepted.
     for (int i = 0; i < messages.size(); i++) {
@@ -91,7 +91,7 @@ final class Publisher {
         if (command.isBound()) {
           countKeys(queue, message, isNewPage ? accepted : null);
           if (message.publication() instanceof Publication.Schedule) {
-            queue.flowFor(message.tenant()).limits.noteBoundSchedule();
+            queue.flowFor(message.tenant()).limits.markBoundSchedule();
           }
         }
       } else if (outcome instanceof MessageOutcome.Skipped(var holder)
@@ -136,18 +136,18 @@ final class Publisher {
     if (full != null) {
       return full;
     }
-    return group.fairLimits.allowsTenant(queue, message.tenant(), command.tenantBytesMax())
+    return group.quotas.allowsTenant(queue, message.tenant(), command.tenantBytesMax())
         ? outcome
         : new MessageOutcome.TooManyTenants();
   }
 
   /** Returns what the claim to its unique key, if any, means for a new message. */
-  static MessageOutcome resolve(@Nullable KeyClaim claim, NewMessage message) {
+  static MessageOutcome resolve(@Nullable UniqueKeyClaim claim, NewMessage message) {
     if (claim == null) {
       return MessageOutcome.Accepted.INSTANCE;
     }
     return switch (claim.resolve(message)) {
-      case FAIL -> new MessageOutcome.Conflict(claim, KeyClaim.of(message).kind());
+      case FAIL -> new MessageOutcome.Conflict(claim, UniqueKeyClaim.of(message).kind());
       case SKIP -> new MessageOutcome.Skipped(claim.message());
       case REPLACE -> new MessageOutcome.Replaced();
     };
@@ -222,7 +222,8 @@ final class Publisher {
    *
    * @param page the retry key, if the message has started a page of it
    */
-  private void countKeys(MessageQueue queue, NewMessage message, @Nullable AcceptedPositions page) {
+  private void countKeys(
+      MessageQueue queue, NewMessage message, @Nullable RetryDeduplication page) {
     if (!TenantStorage.isLimited(queue, message.tenant())) {
       return;
     }

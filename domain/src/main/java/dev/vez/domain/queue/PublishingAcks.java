@@ -5,12 +5,12 @@ import dev.vez.domain.command.CommandOutcome;
 import dev.vez.domain.command.PublishMessages;
 import dev.vez.domain.id.MessageId;
 import dev.vez.domain.message.BatchRef;
-import dev.vez.domain.message.KeyClaim;
 import dev.vez.domain.message.NewMessage;
 import dev.vez.domain.message.Publication;
+import dev.vez.domain.message.UniqueKeyClaim;
 import dev.vez.domain.queue.lifecycle.BatchMembers;
-import dev.vez.domain.queue.lifecycle.KeyClaims;
 import dev.vez.domain.queue.lifecycle.Settlements;
+import dev.vez.domain.queue.lifecycle.UniqueKeyClaims;
 import dev.vez.domain.queue.lifecycle.WaitingMessage;
 import dev.vez.domain.queue.state.GroupState;
 import dev.vez.domain.queue.state.Lease;
@@ -31,14 +31,14 @@ final class PublishingAcks {
   private final Settlements settlements;
   private final Publisher publisher;
   private final BatchMembers members;
-  private final KeyClaims claims;
+  private final UniqueKeyClaims claims;
 
   PublishingAcks(
       GroupState group,
       Settlements settlements,
       Publisher publisher,
       BatchMembers members,
-      KeyClaims claims) {
+      UniqueKeyClaims claims) {
     this.group = group;
     this.settlements = settlements;
     this.publisher = publisher;
@@ -98,7 +98,7 @@ final class PublishingAcks {
    */
   private AckAndPublish.@Nullable Conflict findConflict(
       AckAndPublish command, SequencedSet<MessageId> skipped) {
-    Map<RecordKey.OfUniqueKey, KeyClaim> added = new LinkedHashMap<>();
+    Map<RecordKey.OfUniqueKey, UniqueKeyClaim> added = new LinkedHashMap<>();
     for (PublishMessages each : command.publish()) {
       for (NewMessage message : each.messages()) {
         BatchRef batch = message.publication().batch();
@@ -107,14 +107,15 @@ final class PublishingAcks {
         if (batch != null && (skipped.contains(batch.id()) || members.isCancelled(batch))) {
           skipped.add(message.id());
         } else if (!key.uniqueKey().isEmpty()) {
-          KeyClaim claim = added.containsKey(key) ? added.get(key) : claimOfOthers(key, command);
+          UniqueKeyClaim claim =
+              added.containsKey(key) ? added.get(key) : claimOfOthers(key, command);
           PublishMessages.MessageOutcome outcome = Publisher.resolve(claim, message);
           if (outcome instanceof PublishMessages.MessageOutcome.Conflict(var held, var rejected)) {
             return new AckAndPublish.Conflict(held, rejected);
           } else if (outcome instanceof PublishMessages.MessageOutcome.Skipped) {
             skipped.add(message.id());
           } else {
-            added.put(key, KeyClaim.of(message));
+            added.put(key, UniqueKeyClaim.of(message));
           }
         }
       }
@@ -123,8 +124,8 @@ final class PublishingAcks {
   }
 
   /** The ack frees the job's own key. */
-  private @Nullable KeyClaim claimOfOthers(RecordKey.OfUniqueKey key, AckAndPublish command) {
-    KeyClaim claim = claims.find(group.existingQueue(key.queue()), key.uniqueKey());
+  private @Nullable UniqueKeyClaim claimOfOthers(RecordKey.OfUniqueKey key, AckAndPublish command) {
+    UniqueKeyClaim claim = claims.find(group.existingQueue(key.queue()), key.uniqueKey());
     return claim == null || claim.message().equals(command.message().id()) ? null : claim;
   }
 
@@ -149,7 +150,7 @@ final class PublishingAcks {
       MessageQueue target = group.queue(each.queue());
       for (NewMessage message : each.messages()) {
         if (target == null
-            || !group.fairLimits.allowsTenant(target, message.tenant(), each.tenantBytesMax())) {
+            || !group.quotas.allowsTenant(target, message.tenant(), each.tenantBytesMax())) {
           return new AckAndPublish.Refused(i, target == null);
         }
       }

@@ -282,7 +282,7 @@ public final class QueueQueries {
   }
 
   /** Returns the dead-letter queues with a redrive in progress. */
-  public List<QueueId> redrivesUnderWay() {
+  public List<QueueId> redrivesInProgress() {
     return group.queues().stream()
         .filter(queue -> queue.sweeps.isRedriving())
         .map(queue -> queue.id)
@@ -305,7 +305,7 @@ public final class QueueQueries {
   /** Whether a queue may have no further message in flight. */
   public boolean isFull(QueueId id) {
     MessageQueue queue = group.queue(id);
-    return queue != null && group.fairLimits.isFull(queue);
+    return queue != null && group.quotas.isFull(queue);
   }
 
   /**
@@ -318,7 +318,7 @@ public final class QueueQueries {
         && queue.allPending() == 0
         && !queue.occupiesSlots()
         && !isFull(id)
-        && group.fairLimits.hasManyLeasesLeft();
+        && group.quotas.hasManyLeasesLeft();
   }
 
   /** Whether a consumer of the queue could receive a message now. */

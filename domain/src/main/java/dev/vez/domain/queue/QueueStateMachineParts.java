@@ -15,15 +15,15 @@ import dev.vez.domain.queue.lifecycle.DelayedMessages;
 import dev.vez.domain.queue.lifecycle.EndedMessages;
 import dev.vez.domain.queue.lifecycle.FailedDeliveries;
 import dev.vez.domain.queue.lifecycle.FollowUps;
+import dev.vez.domain.queue.lifecycle.JobResults;
 import dev.vez.domain.queue.lifecycle.JobStatusReader;
-import dev.vez.domain.queue.lifecycle.KeyClaims;
+import dev.vez.domain.queue.lifecycle.KeyedMessages;
 import dev.vez.domain.queue.lifecycle.LeaseExpiry;
 import dev.vez.domain.queue.lifecycle.MessageChanges;
-import dev.vez.domain.queue.lifecycle.Publications;
-import dev.vez.domain.queue.lifecycle.Results;
 import dev.vez.domain.queue.lifecycle.Schedules;
 import dev.vez.domain.queue.lifecycle.Settlements;
-import dev.vez.domain.queue.lifecycle.UniqueKeys;
+import dev.vez.domain.queue.lifecycle.UniqueKeyClaims;
+import dev.vez.domain.queue.lifecycle.UniqueKeyIndex;
 import dev.vez.domain.queue.lifecycle.WaitingMessages;
 import dev.vez.domain.queue.limit.LimitTable;
 import dev.vez.domain.queue.limit.ParkedFlows;
@@ -58,7 +58,7 @@ final class QueueStateMachineParts {
   final WaitingMessages waiting;
   final DeadLetters deadLetters;
   final DelayedMessages delayedMessages;
-  final Publications publications;
+  final KeyedMessages publications;
   final Schedules schedules;
   final JobStatusReader jobStatuses;
   final FailedDeliveries failedDeliveries;
@@ -74,7 +74,7 @@ final class QueueStateMachineParts {
   final BatchChanges batchChanges;
   final MessageChanges messageChanges;
   final ScheduleDeclarations scheduleDeclarations;
-  final Erasures erasures;
+  final TenantEraser erasures;
   final Catalogue catalogue;
 
   /** See {@link QueueQueries#catalogueIndex}. Not part of the state. */
@@ -90,18 +90,18 @@ final class QueueStateMachineParts {
     parkedFlows = new ParkedFlows(group);
     Backlog backlog = new Backlog(group, messageCache, throttler);
     lanes = new Lanes(group, backlog);
-    UniqueKeys uniqueKeys = new UniqueKeys(group);
-    Results results = new Results(group, uniqueKeys);
+    UniqueKeyIndex uniqueKeys = new UniqueKeyIndex(group);
+    JobResults results = new JobResults(group, uniqueKeys);
     leases = new LeaseRegistry(group, backlog, lanes, throttler, workerTime, results::progressOf);
 
     batchMembers = new BatchMembers(group, uniqueKeys);
     endedMessages = new EndedMessages(group, uniqueKeys, results, batchMembers);
     waiting = new WaitingMessages(group, backlog, lanes, uniqueKeys, endedMessages, batchMembers);
-    KeyClaims claims = new KeyClaims(group, uniqueKeys, waiting, batchMembers);
+    UniqueKeyClaims claims = new UniqueKeyClaims(group, uniqueKeys, waiting, batchMembers);
     deadLetters = new DeadLetters(group, waiting, endedMessages, claims);
     followUps = new FollowUps(group, uniqueKeys, batchMembers, waiting, deadLetters, endedMessages);
     publications =
-        new Publications(group, waiting, uniqueKeys, endedMessages, leases, batchMembers, claims);
+        new KeyedMessages(group, waiting, uniqueKeys, endedMessages, leases, batchMembers, claims);
     schedules = new Schedules(group, waiting, uniqueKeys, endedMessages, publications);
     jobStatuses = new JobStatusReader(group, uniqueKeys, waiting);
     delayedMessages =
@@ -129,7 +129,7 @@ final class QueueStateMachineParts {
     messageChanges =
         new MessageChanges(group, waiting, deadLetters, claims, publications, batchChanges);
     scheduleDeclarations = new ScheduleDeclarations(group, publisher, schedules, claims);
-    erasures = new Erasures(this);
+    erasures = new TenantEraser(this);
     catalogue =
         new Catalogue(
             group.entry, group.changes, group::rest, group.queueNames, group, this::apply);

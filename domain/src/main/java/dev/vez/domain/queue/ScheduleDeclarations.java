@@ -4,11 +4,11 @@ import dev.vez.domain.command.CommandOutcome;
 import dev.vez.domain.command.DeclareSchedules;
 import dev.vez.domain.hash.XxHash64;
 import dev.vez.domain.id.QueueId;
-import dev.vez.domain.message.KeyClaim;
 import dev.vez.domain.message.NewMessage;
 import dev.vez.domain.message.Publication;
-import dev.vez.domain.queue.lifecycle.KeyClaims;
+import dev.vez.domain.message.UniqueKeyClaim;
 import dev.vez.domain.queue.lifecycle.Schedules;
+import dev.vez.domain.queue.lifecycle.UniqueKeyClaims;
 import dev.vez.domain.queue.state.GroupState;
 import dev.vez.domain.queue.state.MessageQueue;
 import dev.vez.domain.record.DeclaredSchedulesRecord;
@@ -31,10 +31,10 @@ final class ScheduleDeclarations {
   private final GroupState group;
   private final Publisher publisher;
   private final Schedules schedules;
-  private final KeyClaims claims;
+  private final UniqueKeyClaims claims;
 
   ScheduleDeclarations(
-      GroupState group, Publisher publisher, Schedules schedules, KeyClaims claims) {
+      GroupState group, Publisher publisher, Schedules schedules, UniqueKeyClaims claims) {
     this.group = group;
     this.publisher = publisher;
     this.schedules = schedules;
@@ -57,11 +57,11 @@ final class ScheduleDeclarations {
       if (schedules.isUnchanged(queue, schedule, XxHash64.of(message.payload()))) {
         continue;
       }
-      KeyClaim claim = claims.find(queue, schedule.uniqueKey());
-      if (claim != null && claim.kind() != KeyClaim.Kind.SCHEDULE) {
+      UniqueKeyClaim claim = claims.find(queue, schedule.uniqueKey());
+      if (claim != null && claim.kind() != UniqueKeyClaim.Kind.SCHEDULE) {
         return new DeclareSchedules.Conflict(claim);
       }
-      if (!group.fairLimits.allowsTenant(queue, message.tenant(), command.tenantBytesMax())) {
+      if (!group.quotas.allowsTenant(queue, message.tenant(), command.tenantBytesMax())) {
         return new DeclareSchedules.TooManyTenants();
       }
       changed.add(message);

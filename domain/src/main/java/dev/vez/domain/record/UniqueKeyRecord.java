@@ -24,10 +24,10 @@ public record UniqueKeyRecord(
     String tenant,
     Place place,
     MessagePosition position,
-    KeyState state)
+    UniqueKeyState state)
     implements StateRecord {
 
-  public UniqueKeyRecord with(KeyState newState) {
+  public UniqueKeyRecord with(UniqueKeyState newState) {
     return new UniqueKeyRecord(queue, uniqueKey, message, tenant, place, position, newState);
   }
 

@@ -50,7 +50,6 @@ import dev.vez.domain.queue.stats.JobStatus;
 import dev.vez.domain.queue.stats.MessageView;
 import dev.vez.domain.record.DelayedMessageRecord;
 import dev.vez.domain.record.GroupRecord;
-import dev.vez.domain.record.KeyState;
 import dev.vez.domain.record.LaneMessageRecord;
 import dev.vez.domain.record.LeaseRecord;
 import dev.vez.domain.record.MessageRecord;
@@ -59,6 +58,7 @@ import dev.vez.domain.record.QueueRecord;
 import dev.vez.domain.record.StateRecord;
 import dev.vez.domain.record.SweepTask;
 import dev.vez.domain.record.UniqueKeyRecord;
+import dev.vez.domain.record.UniqueKeyState;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -341,7 +341,7 @@ class MixedJobsTest {
       assertThat(group.store.all(PayloadRecord.class).size()).isEqualTo(all.size());
       for (UniqueKeyRecord name : names) {
         JobStatus status = queries().status(QUEUE, name.uniqueKey(), group.nowMicros).orElseThrow();
-        if (status.details() instanceof KeyState.Batch batch) {
+        if (status.details() instanceof UniqueKeyState.Batch batch) {
           BatchRef ref = new BatchRef(QUEUE, name.uniqueKey(), name.message());
           if (batch.isComplete()) {
             assertThat(batch.isCancelled()).isTrue();

@@ -45,7 +45,7 @@ public final class AccessControl implements Authentication {
   private volatile boolean isStopped;
 
   /** Whether this node has learned whether the cluster requires API keys. */
-  private volatile boolean isInformed;
+  private volatile boolean knowsKeyPolicy;
 
   /**
    * Creates the authentication of one node. Call {@link #start} next.
@@ -138,7 +138,7 @@ public final class AccessControl implements Authentication {
       return bootstrap;
     }
     if (!isRequired()) {
-      return isInformed ? anonymous : null;
+      return knowsKeyPolicy ? anonymous : null;
     }
     ApiKeyView.Key key = keyOf(credential);
     return key == null || isExpired(key) ? null : new KeyOwner(key);
@@ -172,7 +172,7 @@ public final class AccessControl implements Authentication {
         .get()
         .thenApply(
             refreshed -> {
-              isInformed |= refreshed instanceof Result.Accepted<Done>;
+              knowsKeyPolicy |= refreshed instanceof Result.Accepted<Done>;
               return refreshed;
             });
   }

@@ -6,7 +6,7 @@ import dev.vez.domain.command.CreateApiKey;
 import dev.vez.domain.command.RevokeApiKey;
 import dev.vez.domain.command.SetApiKeyGrants;
 import dev.vez.engine.catalogue.PendingCatalogueCommand;
-import dev.vez.engine.delivery.QueueGroup;
+import dev.vez.engine.delivery.QueueRuntime;
 import dev.vez.ports.result.Done;
 import dev.vez.ports.result.Rejection;
 import dev.vez.ports.result.Result;
@@ -22,9 +22,9 @@ public final class ApiKeyChangeCommitter implements ApiKeyChanges {
 
   private static final long RETRY_AFTER_MILLIS = 1_000;
 
-  private final QueueGroup group;
+  private final QueueRuntime group;
 
-  public ApiKeyChangeCommitter(QueueGroup group) {
+  public ApiKeyChangeCommitter(QueueRuntime group) {
     this.group = group;
   }
 

@@ -1,7 +1,7 @@
 package dev.vez.engine.access;
 
 import dev.vez.domain.access.Grant;
-import dev.vez.engine.catalogue.CatalogueView;
+import dev.vez.engine.catalogue.QueueView;
 import dev.vez.ports.api.Caller;
 import dev.vez.ports.api.Explanation;
 import dev.vez.ports.api.NewQueue;
@@ -18,7 +18,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Queue administration, with one caller's permissions enforced. */
-record CheckedQueueAdmin(AdminAccess access, Caller caller, CatalogueView queues, QueueAdmin admin)
+record CheckedQueueAdmin(AdminAccess access, Caller caller, QueueView queues, QueueAdmin admin)
     implements QueueAdmin {
 
   @Override

@@ -8,7 +8,7 @@ import dev.vez.domain.effect.TenantErased;
 import dev.vez.domain.id.MessageId;
 import dev.vez.domain.queue.stats.LanePage;
 import dev.vez.domain.record.SweepTask;
-import dev.vez.engine.catalogue.CatalogueView;
+import dev.vez.engine.catalogue.QueueView;
 import dev.vez.ports.api.Caller;
 import dev.vez.ports.api.JobKey;
 import dev.vez.ports.api.Peek;
@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
 record CheckedQueueMaintenance(
     AdminAccess access,
     Caller caller,
-    CatalogueView queues,
+    QueueView queues,
     Supplier<CompletionStage<Result<Done>>> revocations,
     QueueMaintenance maintenance)
     implements QueueMaintenance {

@@ -6,7 +6,7 @@ import dev.vez.domain.catalogue.Catalogue;
 import dev.vez.domain.config.Setting;
 import dev.vez.domain.config.SettingsChange;
 import dev.vez.domain.config.Target;
-import dev.vez.engine.catalogue.CatalogueView;
+import dev.vez.engine.catalogue.QueueView;
 import dev.vez.ports.api.Caller;
 import dev.vez.ports.api.RequiredRole;
 import dev.vez.ports.api.SettingsAdmin;
@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Reads and changes settings, with one caller's permissions enforced. */
 record CheckedSettingsAdmin(
-    AdminAccess access, Caller caller, CatalogueView queues, SettingsAdmin settings)
+    AdminAccess access, Caller caller, QueueView queues, SettingsAdmin settings)
     implements SettingsAdmin {
 
   @Override

@@ -2,7 +2,7 @@ package dev.vez.engine.access;
 
 import dev.vez.domain.id.GroupId;
 import dev.vez.engine.catalogue.ApiKeyView;
-import dev.vez.engine.catalogue.CatalogueView;
+import dev.vez.engine.catalogue.QueueView;
 import dev.vez.ports.api.ApiKeyAdmin;
 import dev.vez.ports.api.Caller;
 import dev.vez.ports.api.Checkpoints;
@@ -35,7 +35,7 @@ public final class CheckedUseCases implements UseCases {
    */
   public record Unchecked(
       GroupId group,
-      CatalogueView catalogue,
+      QueueView catalogue,
       Supplier<CompletionStage<Result<Done>>> barrier,
       Supplier<CompletionStage<Result<Done>>> revocations,
       Messaging messaging,
@@ -62,7 +62,7 @@ public final class CheckedUseCases implements UseCases {
       Function<GroupId, Optional<UseCases>> replicas) {}
 
   private final AdminAccess adminAccess;
-  private final CatalogueView queues;
+  private final QueueView queues;
   private final Shared shared;
   private final Unchecked unchecked;
 

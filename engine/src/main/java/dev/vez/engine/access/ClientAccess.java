@@ -69,7 +69,7 @@ public final class ClientAccess {
    * Runs an action once this node has applied the catalogue. Only then is {@link #isKeyRequired}
    * certain.
    */
-  public void whenInformed(Runnable action) {
+  public void whenKeyPolicyKnown(Runnable action) {
     if (isStopped) {
       return;
     }
@@ -81,7 +81,7 @@ public final class ClientAccess {
                   if (current instanceof Result.Accepted<Boolean>) {
                     action.run();
                   } else {
-                    timers.schedule(RETRY_NANOS, () -> whenInformed(action));
+                    timers.schedule(RETRY_NANOS, () -> whenKeyPolicyKnown(action));
                   }
                 });
   }

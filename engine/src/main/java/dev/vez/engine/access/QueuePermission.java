@@ -4,8 +4,8 @@ import dev.vez.domain.access.Grant;
 import dev.vez.domain.access.Permissions;
 import dev.vez.domain.catalogue.Catalogue;
 import dev.vez.engine.admission.RequestValidator;
-import dev.vez.engine.catalogue.CatalogueView;
 import dev.vez.engine.catalogue.QueueDescriptor;
+import dev.vez.engine.catalogue.QueueView;
 import dev.vez.ports.api.RequiredRole;
 import dev.vez.ports.result.Rejection;
 import java.util.Locale;
@@ -22,7 +22,7 @@ final class QueuePermission {
    * dead-letter queue was created separately, it needs its own permission.
    */
   static @Nullable Rejection withDeadLetters(
-      Permissions permissions, CatalogueView queues, String name) {
+      Permissions permissions, QueueView queues, String name) {
     Rejection refusal = check(permissions, Grant.Kind.ADMIN, name);
     QueueDescriptor deadLetters = queues.find(name + Catalogue.DEAD_LETTER_SUFFIX);
     if (refusal != null || deadLetters == null) {
@@ -39,7 +39,7 @@ final class QueuePermission {
    * @param destination empty to return each message to its source
    */
   static @Nullable Rejection toRedrive(
-      Permissions permissions, CatalogueView queues, String deadLetters, String destination) {
+      Permissions permissions, QueueView queues, String deadLetters, String destination) {
     if (!queues.isDeadLetterQueue(deadLetters)) {
       return RequiredRole.GLOBAL_ADMIN.check(permissions); // Its messages may name any source.
     }
@@ -53,7 +53,7 @@ final class QueuePermission {
 
   /** The error does not name the source, which the caller may not be allowed to see. */
   private static @Nullable Rejection checkSources(
-      Permissions permissions, CatalogueView queues, String deadLetters) {
+      Permissions permissions, QueueView queues, String deadLetters) {
     return queues.all().stream()
             .filter(each -> each.deadLetterQueue().equals(deadLetters))
             .allMatch(each -> permissions.allows(Grant.Kind.ADMIN, each.name()))

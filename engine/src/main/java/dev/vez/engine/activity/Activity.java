@@ -76,7 +76,7 @@ public final class Activity implements ActivityListener {
   }
 
   /** Counts the messages that an entry has dropped at the end of their time to live. */
-  public void noteExpired(List<Effect> effects) {
+  public void recordExpired(List<Effect> effects) {
     for (Effect effect : effects) {
       if (effect instanceof MessagesDropped(var id, var reason, int messages)
           && reason == MessagesDropped.Reason.EXPIRED) {
@@ -172,7 +172,7 @@ public final class Activity implements ActivityListener {
     OfQueue queue = queues.get(id);
     if (queue == null) {
       return new QueueAssessment(
-          condition, null, Map.of(), null, List.of(), Expired.NONE, sinceMillis, nowMillis);
+          condition, null, Map.of(), null, List.of(), ExpiryStreak.NONE, sinceMillis, nowMillis);
     }
     Map<String, ActivityMeter> copies = new HashMap<>();
     for (String name : names) {
@@ -210,7 +210,7 @@ public final class Activity implements ActivityListener {
     /** The tenants of the last 64 failures, the latest first. */
     final Deque<String> failedTenants = new ArrayDeque<>(0);
 
-    Expired expired = Expired.NONE;
+    ExpiryStreak expired = ExpiryStreak.NONE;
 
     /** The last tenant whose attempts were mostly failing. */
     @Nullable String failing;

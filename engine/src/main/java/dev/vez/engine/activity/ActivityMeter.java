@@ -25,7 +25,7 @@ final class ActivityMeter {
   private static final int SERIES = BACKLOG + 1;
 
   /** With fewer starts in the last minute, trends and estimates use the whole window. */
-  private static final int STARTS_ENOUGH = 30;
+  private static final int STARTS_MIN = 30;
 
   /** Minimum number of events for a trend or an estimate. */
   private static final int EVENTS_MIN = 3;
@@ -77,11 +77,11 @@ final class ActivityMeter {
       counts[slot + BACKLOG] = Math.clamp(backlog + 1, 1, Integer.MAX_VALUE);
     }
     if (event == Event.SUCCEEDED || event == Event.FAILED) {
-      noteOutcome(event == Event.FAILED, nowMillis);
+      recordOutcome(event == Event.FAILED, nowMillis);
     }
   }
 
-  private void noteOutcome(boolean hasFailed, long nowMillis) {
+  private void recordOutcome(boolean hasFailed, long nowMillis) {
     outcomes = outcomes << 1 | (hasFailed ? 1 : 0);
     attempts = Math.min(attempts + 1, Long.SIZE);
     lastFailureMillis = hasFailed ? nowMillis : lastFailureMillis;
@@ -239,7 +239,7 @@ final class ActivityMeter {
 
   private long windowStart() {
     long lastMinute = period - PERIODS_PER_MINUTE;
-    return sum(Event.STARTED, lastMinute) >= STARTS_ENOUGH ? lastMinute : period - PERIODS;
+    return sum(Event.STARTED, lastMinute) >= STARTS_MIN ? lastMinute : period - PERIODS;
   }
 
   private double perSecond(Event event, long from, long nowMillis) {

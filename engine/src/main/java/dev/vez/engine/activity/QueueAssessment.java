@@ -49,7 +49,7 @@ public final class QueueAssessment {
   private final Map<String, ActivityMeter> tenants;
   private final @Nullable FailingTenant failingTenant;
   private final List<String> failedTenants;
-  private final Expired expired;
+  private final ExpiryStreak expired;
   private final long lastWorkMillis;
   private final long nowMillis;
 
@@ -66,7 +66,7 @@ public final class QueueAssessment {
       Map<String, ActivityMeter> tenants,
       @Nullable FailingTenant failingTenant,
       List<String> failedTenants,
-      Expired expired,
+      ExpiryStreak expired,
       long lastWorkMillis,
       long nowMillis) {
     this.queue = queue;

@@ -3,7 +3,7 @@ package dev.vez.engine.admin;
 import dev.vez.engine.admission.AdminCalls;
 import dev.vez.engine.admission.GroupDisk;
 import dev.vez.engine.admission.RequestLimits;
-import dev.vez.engine.delivery.QueueGroup;
+import dev.vez.engine.delivery.QueueRuntime;
 import dev.vez.engine.messaging.MessagingService;
 import dev.vez.ports.hooks.HookCompiler;
 import dev.vez.ports.runtime.Clock;
@@ -39,7 +39,7 @@ public record AdminServices(
    */
   public static AdminServices create(
       AdminCalls calls,
-      QueueGroup group,
+      QueueRuntime group,
       GroupDisk disk,
       MessagingService messaging,
       Supplier<GroupCoordinator> coordinator,

@@ -7,7 +7,7 @@ import dev.vez.domain.command.Command;
 import dev.vez.domain.command.CommandOutcome;
 import dev.vez.domain.message.MessageState;
 import dev.vez.engine.catalogue.QueueDescriptor;
-import dev.vez.engine.delivery.QueueGroup;
+import dev.vez.engine.delivery.QueueRuntime;
 import dev.vez.engine.group.PendingRequest;
 import dev.vez.ports.limit.Client;
 import dev.vez.ports.result.Done;
@@ -38,7 +38,7 @@ final class ChangeRequest extends PendingRequest<Done> {
   }
 
   static CompletionStage<Result<Done>> submit(
-      QueueGroup group,
+      QueueRuntime group,
       QueueDescriptor queue,
       @Nullable MessagePlace at,
       ChangeMessage.Action action) {
@@ -55,7 +55,7 @@ final class ChangeRequest extends PendingRequest<Done> {
   }
 
   static CompletionStage<Result<Done>> submit(
-      QueueGroup group, QueueDescriptor queue, ChangeBatch command) {
+      QueueRuntime group, QueueDescriptor queue, ChangeBatch command) {
     return new ChangeRequest(
             queue,
             command,
@@ -67,7 +67,7 @@ final class ChangeRequest extends PendingRequest<Done> {
   }
 
   static CompletionStage<Result<Done>> submit(
-      QueueGroup group, QueueDescriptor queue, ChangeSchedule command) {
+      QueueRuntime group, QueueDescriptor queue, ChangeSchedule command) {
     return new ChangeRequest(
             queue,
             command,
@@ -77,7 +77,7 @@ final class ChangeRequest extends PendingRequest<Done> {
         .submitTo(group);
   }
 
-  private ChangeRequest submitTo(QueueGroup group) {
+  private ChangeRequest submitTo(QueueRuntime group) {
     group.submit(this);
     return this;
   }

@@ -2,7 +2,7 @@ package dev.vez.engine.admin;
 
 import dev.vez.domain.message.Bytes;
 import dev.vez.engine.admission.AdminCalls;
-import dev.vez.engine.delivery.QueueGroup;
+import dev.vez.engine.delivery.QueueRuntime;
 import dev.vez.engine.group.ReplicaState;
 import dev.vez.ports.api.Checkpoints;
 import dev.vez.ports.result.Rejection;
@@ -37,7 +37,7 @@ public final class CheckpointService implements Checkpoints {
   private static final long KEPT_NANOS = TimeUnit.MINUTES.toNanos(10);
 
   private final AdminCalls calls;
-  private final QueueGroup group;
+  private final QueueRuntime group;
   private final StateStoreFactory stores;
   private final Path folder;
   private final Clock clock;
@@ -50,7 +50,7 @@ public final class CheckpointService implements Checkpoints {
 
   CheckpointService(
       AdminCalls calls,
-      QueueGroup group,
+      QueueRuntime group,
       StateStoreFactory stores,
       Clock clock,
       Timers timers,

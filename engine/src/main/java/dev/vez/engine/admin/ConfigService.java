@@ -7,7 +7,7 @@ import dev.vez.engine.admission.AdminCalls;
 import dev.vez.engine.admission.RequestValidator;
 import dev.vez.engine.admission.Utf8;
 import dev.vez.engine.catalogue.PendingCatalogueCommand;
-import dev.vez.engine.delivery.QueueGroup;
+import dev.vez.engine.delivery.QueueRuntime;
 import dev.vez.ports.api.ConfigAdmin;
 import dev.vez.ports.api.ConfigEntry;
 import dev.vez.ports.hooks.ScriptConfig;
@@ -28,7 +28,7 @@ public final class ConfigService implements ConfigAdmin {
   private static final long RETRY_AFTER_MILLIS = 1_000;
 
   private final AdminCalls calls;
-  private final QueueGroup group;
+  private final QueueRuntime group;
   private final Supplier<GroupCoordinator> coordinator;
   private final SettingsService settings;
   private final ConfigLimits limits;
@@ -39,7 +39,7 @@ public final class ConfigService implements ConfigAdmin {
    */
   public ConfigService(
       AdminCalls calls,
-      QueueGroup group,
+      QueueRuntime group,
       Supplier<GroupCoordinator> coordinator,
       SettingsService settings,
       ConfigLimits limits) {

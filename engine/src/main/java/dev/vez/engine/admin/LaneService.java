@@ -9,7 +9,7 @@ import dev.vez.engine.admission.RequestLimits;
 import dev.vez.engine.admission.RequestValidator;
 import dev.vez.engine.admission.Utf8;
 import dev.vez.engine.catalogue.QueueDescriptor;
-import dev.vez.engine.delivery.QueueGroup;
+import dev.vez.engine.delivery.QueueRuntime;
 import dev.vez.engine.group.PendingRequest;
 import dev.vez.ports.limit.Client;
 import dev.vez.ports.result.Done;
@@ -26,12 +26,12 @@ final class LaneService {
   private static final long RETRY_AFTER_MILLIS = 1_000;
 
   private final QueueCalls calls;
-  private final QueueGroup group;
+  private final QueueRuntime group;
   private final RequestLimits limits;
   private final RequestValidator checks;
   private final Clock clock;
 
-  LaneService(QueueCalls calls, QueueGroup group, RequestLimits limits, Clock clock) {
+  LaneService(QueueCalls calls, QueueRuntime group, RequestLimits limits, Clock clock) {
     this.calls = calls;
     this.group = group;
     this.limits = limits;

@@ -13,14 +13,14 @@ import dev.vez.domain.queue.QueueQueries;
 import dev.vez.domain.queue.stats.JobStatus;
 import dev.vez.domain.queue.stats.MessagePage;
 import dev.vez.domain.queue.stats.MessageView;
-import dev.vez.domain.record.KeyState;
+import dev.vez.domain.record.UniqueKeyState;
 import dev.vez.engine.admission.RequestValidator;
 import dev.vez.engine.admission.ScopedKey;
 import dev.vez.engine.admission.Utf8;
-import dev.vez.engine.catalogue.CatalogueView;
 import dev.vez.engine.catalogue.QueueDescriptor;
+import dev.vez.engine.catalogue.QueueView;
 import dev.vez.engine.delivery.MessageSelection;
-import dev.vez.engine.delivery.QueueGroup;
+import dev.vez.engine.delivery.QueueRuntime;
 import dev.vez.engine.delivery.StoredMessage;
 import dev.vez.ports.api.Peek;
 import dev.vez.ports.api.PeekedMessages;
@@ -52,10 +52,10 @@ final class MessagePeeker {
   /** Maximum number of tenants in which one call looks for a unique key. */
   private static final int TENANTS_PER_SEARCH = 1_000;
 
-  private final CatalogueView catalogue;
-  private final QueueGroup group;
+  private final QueueView catalogue;
+  private final QueueRuntime group;
 
-  MessagePeeker(QueueGroup group) {
+  MessagePeeker(QueueRuntime group) {
     this.catalogue = group.catalogue().queues();
     this.group = group;
   }
@@ -140,7 +140,7 @@ final class MessagePeeker {
       Peek peek,
       @Nullable MessagePlace place,
       QueueId queue,
-      QueueGroup group,
+      QueueRuntime group,
       CompletableFuture<Result<PeekedMessages>> answer) {
 
     void readFrom(PageToken token) {
@@ -257,7 +257,7 @@ final class MessagePeeker {
       Map<MessageId, String> places = new HashMap<>();
       for (MessageView each : page.messages()) {
         if (each.kind() == RowKind.SCHEDULE) {
-          String runKey = KeyState.Schedule.runKeyOf(each.message().traits().uniqueKey());
+          String runKey = UniqueKeyState.Schedule.runKeyOf(each.message().traits().uniqueKey());
           for (MessageView run : queries.message(queue, runKey).orElseThrow().messages()) {
             places.put(each.message().id(), MessagePlace.of(run).encode());
           }
@@ -384,7 +384,7 @@ final class MessagePeeker {
           MessagePlace.of(view).encode(),
           failure != null && isList() ? failure.withoutStackTrace() : failure,
           status.details(),
-          status.details() instanceof KeyState.Batch batch
+          status.details() instanceof UniqueKeyState.Batch batch
               ? Math.max(0, group.logTimeMicros() - batch.progressMicros()) / 1_000
               : 0,
           new PeekedMessages.Links(

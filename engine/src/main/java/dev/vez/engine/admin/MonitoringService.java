@@ -4,7 +4,7 @@ import dev.vez.domain.catalogue.Catalogue;
 import dev.vez.engine.activity.QueueAssessment;
 import dev.vez.engine.admission.AdminCalls;
 import dev.vez.engine.admission.DiskReserve;
-import dev.vez.engine.delivery.QueueGroup;
+import dev.vez.engine.delivery.QueueRuntime;
 import dev.vez.ports.api.Monitoring;
 import dev.vez.ports.api.Problem;
 import dev.vez.ports.api.Problem.Kind;
@@ -47,13 +47,13 @@ public final class MonitoringService implements Monitoring {
       String name, QueueAssessment assessment, @Nullable Problem problem, long longestWaitMillis) {}
 
   private final AdminCalls calls;
-  private final QueueGroup group;
+  private final QueueRuntime group;
   private final DiskReserve disk;
   private final @Nullable Supplier<CompletionStage<List<Problem>>> cluster;
   private final Clock clock;
   private final Executor executor;
-  private @Nullable RecentAnswer<List<Ranked>> ranking;
-  private @Nullable RecentAnswer<Health> health;
+  private @Nullable CachedResponse<List<Ranked>> ranking;
+  private @Nullable CachedResponse<Health> health;
   private volatile int rankedQueues;
 
   /**
@@ -62,7 +62,7 @@ public final class MonitoringService implements Monitoring {
    */
   public MonitoringService(
       AdminCalls calls,
-      QueueGroup group,
+      QueueRuntime group,
       DiskReserve disk,
       @Nullable Supplier<CompletionStage<List<Problem>>> cluster,
       Clock clock,
@@ -107,7 +107,7 @@ public final class MonitoringService implements Monitoring {
     long nowNanos = clock.monotonicNanos();
     if (ranking == null || !ranking.isReusable(nowNanos)) {
       ranking =
-          new RecentAnswer<>(
+          new CachedResponse<>(
               nowNanos + (rankedQueues > FEW_QUEUES ? REUSE_OF_MANY_NANOS : REUSE_NANOS),
               group
                   .<List<QueueAssessment>>ask(
@@ -162,7 +162,7 @@ public final class MonitoringService implements Monitoring {
     long nowNanos = clock.monotonicNanos();
     if (health == null || !health.isReusable(nowNanos)) {
       health =
-          new RecentAnswer<>(
+          new CachedResponse<>(
               nowNanos + REUSE_NANOS,
               cluster.get().thenApply(this::withBackup).toCompletableFuture());
     }

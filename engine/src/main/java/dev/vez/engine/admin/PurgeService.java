@@ -6,7 +6,7 @@ import dev.vez.domain.record.SweepTask;
 import dev.vez.engine.admission.RequestValidator;
 import dev.vez.engine.catalogue.PendingCatalogueCommand;
 import dev.vez.engine.catalogue.QueueDescriptor;
-import dev.vez.engine.delivery.QueueGroup;
+import dev.vez.engine.delivery.QueueRuntime;
 import dev.vez.ports.api.Purge;
 import dev.vez.ports.result.Rejection;
 import dev.vez.ports.result.Result;
@@ -18,10 +18,10 @@ import org.jspecify.annotations.Nullable;
 /** Removes messages from queues. */
 final class PurgeService {
 
-  private final QueueGroup group;
+  private final QueueRuntime group;
   private final Clock clock;
 
-  PurgeService(QueueGroup group, Clock clock) {
+  PurgeService(QueueRuntime group, Clock clock) {
     this.group = group;
     this.clock = clock;
   }

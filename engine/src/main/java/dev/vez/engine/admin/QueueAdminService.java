@@ -7,7 +7,7 @@ import dev.vez.engine.admission.GroupDisk;
 import dev.vez.engine.admission.RequestLimits;
 import dev.vez.engine.admission.RequestValidator;
 import dev.vez.engine.catalogue.PendingCatalogueCommand;
-import dev.vez.engine.delivery.QueueGroup;
+import dev.vez.engine.delivery.QueueRuntime;
 import dev.vez.ports.api.Explanation;
 import dev.vez.ports.api.NewQueue;
 import dev.vez.ports.api.QueueAdmin;
@@ -30,7 +30,7 @@ public final class QueueAdminService implements QueueAdmin {
 
   private final AdminCalls calls;
   private final RequestValidator checks;
-  private final QueueGroup group;
+  private final QueueRuntime group;
   private final QueueStatsReader figures;
   private final RedriveService redriving;
   private final SettingsService settings;
@@ -41,7 +41,7 @@ public final class QueueAdminService implements QueueAdmin {
    */
   public QueueAdminService(
       AdminCalls calls,
-      QueueGroup group,
+      QueueRuntime group,
       RequestLimits limits,
       AdminOptions options,
       IntSupplier replicas,

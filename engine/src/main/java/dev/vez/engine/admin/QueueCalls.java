@@ -1,8 +1,8 @@
 package dev.vez.engine.admin;
 
 import dev.vez.engine.admission.AdminCalls;
-import dev.vez.engine.catalogue.CatalogueView;
 import dev.vez.engine.catalogue.QueueDescriptor;
+import dev.vez.engine.catalogue.QueueView;
 import dev.vez.ports.result.Rejection;
 import dev.vez.ports.result.Result;
 import java.util.concurrent.CompletionStage;
@@ -10,7 +10,7 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** Admits administrative calls that concern one existing queue. */
-record QueueCalls(AdminCalls calls, CatalogueView queues) {
+record QueueCalls(AdminCalls calls, QueueView queues) {
 
   /** Runs a call, unless the request has a problem or the queue does not exist. */
   <T> CompletionStage<Result<T>> admit(

@@ -13,7 +13,7 @@ import dev.vez.engine.admission.OperationLimit;
 import dev.vez.engine.admission.RequestLimits;
 import dev.vez.engine.admission.RequestValidator;
 import dev.vez.engine.admission.ScopedKey;
-import dev.vez.engine.delivery.QueueGroup;
+import dev.vez.engine.delivery.QueueRuntime;
 import dev.vez.ports.api.JobKey;
 import dev.vez.ports.api.Peek;
 import dev.vez.ports.api.PeekedMessages;
@@ -41,7 +41,7 @@ public final class QueueMaintenanceService implements QueueMaintenance {
   private final OperationLimit readers = new OperationLimit(READERS_MAX);
   private final AdminCalls calls;
   private final QueueCalls queueCalls;
-  private final QueueGroup group;
+  private final QueueRuntime group;
   private final RequestValidator checks;
   private final MessagePeeker peeker;
   private final PurgeService purging;
@@ -53,7 +53,7 @@ public final class QueueMaintenanceService implements QueueMaintenance {
    */
   public QueueMaintenanceService(
       AdminCalls calls,
-      QueueGroup group,
+      QueueRuntime group,
       RequestLimits limits,
       HookCompiler compiler,
       Clock clock,
@@ -175,7 +175,7 @@ public final class QueueMaintenanceService implements QueueMaintenance {
     return queueCalls.admit(
         RequestValidator.jobKey(key),
         key.queue(),
-        queue -> MemberScan.run(group, queue, key, queueFilter));
+        queue -> BatchMemberScan.run(group, queue, key, queueFilter));
   }
 
   @Override

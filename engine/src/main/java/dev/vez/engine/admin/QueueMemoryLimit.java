@@ -2,8 +2,8 @@ package dev.vez.engine.admin;
 
 import dev.vez.domain.config.SettingsChange;
 import dev.vez.domain.record.SettingsRecord;
-import dev.vez.engine.catalogue.CatalogueView;
 import dev.vez.engine.catalogue.QueueDescriptor;
+import dev.vez.engine.catalogue.QueueView;
 import dev.vez.ports.limit.Client;
 import dev.vez.ports.result.Rejection;
 import org.jspecify.annotations.Nullable;
@@ -18,10 +18,10 @@ final class QueueMemoryLimit {
 
   private static final long RETRY_AFTER_MILLIS = 1_000;
 
-  private final CatalogueView queues;
+  private final QueueView queues;
   private final long bytesMax;
 
-  QueueMemoryLimit(CatalogueView queues, long bytesMax) {
+  QueueMemoryLimit(QueueView queues, long bytesMax) {
     this.queues = queues;
     this.bytesMax = bytesMax;
   }
@@ -33,17 +33,16 @@ final class QueueMemoryLimit {
    */
   @Nullable Rejection check(SettingsChange change, SettingsRecord next) {
     QueueDescriptor queue = queues.find(change.target().queue());
-    long bytes = CatalogueView.bytesOf(next);
+    long bytes = QueueView.bytesOf(next);
     if (queue == null) {
-      long withDeadLetters = bytes + CatalogueView.QUEUE_BYTES;
+      long withDeadLetters = bytes + QueueView.QUEUE_BYTES;
       return change.createsQueue()
           ? check(withDeadLetters, change.isRestricted(), change.clientId())
           : null;
     }
     return change.mode() == SettingsChange.Mode.CREATE
         ? null
-        : check(
-            bytes - CatalogueView.bytesOf(queue.layers()), change.isRestricted(), queue.clientId());
+        : check(bytes - QueueView.bytesOf(queue.layers()), change.isRestricted(), queue.clientId());
   }
 
   private @Nullable Rejection check(long growth, boolean isRestricted, String clientId) {

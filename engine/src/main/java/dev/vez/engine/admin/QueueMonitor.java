@@ -8,8 +8,8 @@ import dev.vez.domain.queue.stats.LongestWaits;
 import dev.vez.domain.queue.stats.QueueCounts;
 import dev.vez.domain.queue.stats.QueueLoad;
 import dev.vez.engine.activity.QueueAssessment;
-import dev.vez.engine.catalogue.CatalogueView;
-import dev.vez.engine.delivery.QueueGroup;
+import dev.vez.engine.catalogue.QueueView;
+import dev.vez.engine.delivery.QueueRuntime;
 import dev.vez.ports.api.QueueStats.TenantStats;
 import dev.vez.ports.monitoring.QueueReading;
 import dev.vez.ports.monitoring.QueueReadings;
@@ -33,11 +33,11 @@ public final class QueueMonitor {
   /** Maximum number of queues whose tenants are reported. */
   private static final int QUEUES_WITH_TENANTS_MAX = 100;
 
-  private final CatalogueView catalogue;
-  private final QueueGroup group;
+  private final QueueView catalogue;
+  private final QueueRuntime group;
   private final Clock clock;
 
-  public QueueMonitor(QueueGroup group, Clock clock) {
+  public QueueMonitor(QueueRuntime group, Clock clock) {
     this.catalogue = group.catalogue().queues();
     this.group = group;
     this.clock = clock;

@@ -12,9 +12,9 @@ import dev.vez.domain.queue.stats.QueueLoad;
 import dev.vez.domain.queue.stats.TokenBucketLevel;
 import dev.vez.engine.activity.Activity;
 import dev.vez.engine.activity.QueueAssessment;
-import dev.vez.engine.catalogue.CatalogueView;
 import dev.vez.engine.catalogue.QueueDescriptor;
-import dev.vez.engine.delivery.QueueGroup;
+import dev.vez.engine.catalogue.QueueView;
+import dev.vez.engine.delivery.QueueRuntime;
 import dev.vez.ports.api.Diagnosis;
 import dev.vez.ports.api.Explanation;
 import dev.vez.ports.api.QueueStats;
@@ -51,22 +51,22 @@ final class QueueStatsReader {
   /** How long such an answer is cached. */
   private static final long REUSE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-  private final CatalogueView catalogue;
-  private final QueueGroup group;
+  private final QueueView catalogue;
+  private final QueueRuntime group;
   private final AdminOptions options;
   private final IntSupplier replicas;
   private final Clock clock;
   private final Executor executor;
 
   /** The last answers to {@link #explainLongestWaits}, by queue. */
-  private final Map<QueueId, RecentAnswer<Explanation>> longestWaits = new ConcurrentHashMap<>();
+  private final Map<QueueId, CachedResponse<Explanation>> longestWaits = new ConcurrentHashMap<>();
 
   /**
    * @param replicas number of nodes that vote
    * @param executor assembles the statistics, so that the group threads are not delayed
    */
   QueueStatsReader(
-      QueueGroup group,
+      QueueRuntime group,
       AdminOptions options,
       IntSupplier replicas,
       Clock clock,
@@ -136,7 +136,7 @@ final class QueueStatsReader {
             .computeIfAbsent(
                 entry.id(),
                 id ->
-                    new RecentAnswer<>(
+                    new CachedResponse<>(
                         nowNanos + REUSE_NANOS,
                         explain(
                             entry,

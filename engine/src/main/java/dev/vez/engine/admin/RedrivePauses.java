@@ -3,7 +3,7 @@ package dev.vez.engine.admin;
 import dev.vez.domain.command.PauseRedrive;
 import dev.vez.domain.id.QueueId;
 import dev.vez.domain.queue.QueueQueries;
-import dev.vez.engine.delivery.QueueGroup;
+import dev.vez.engine.delivery.QueueRuntime;
 import dev.vez.ports.result.Result;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -19,9 +19,9 @@ public final class RedrivePauses {
   /** Three intervals of the disk check, so that a late check does not let a redrive continue. */
   private static final int PAUSE_MILLIS = 3_000;
 
-  private final QueueGroup group;
+  private final QueueRuntime group;
 
-  public RedrivePauses(QueueGroup group) {
+  public RedrivePauses(QueueRuntime group) {
     this.group = group;
   }
 
@@ -32,7 +32,7 @@ public final class RedrivePauses {
   public void renew() {
     CompletableFuture<Void> _ =
         group
-            .ask(QueueQueries::redrivesUnderWay)
+            .ask(QueueQueries::redrivesInProgress)
             .thenAccept(
                 answer -> {
                   if (answer instanceof Result.Accepted<List<QueueId>>(var queues)) {

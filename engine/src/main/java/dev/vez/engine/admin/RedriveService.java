@@ -6,9 +6,9 @@ import dev.vez.domain.id.QueueId;
 import dev.vez.domain.record.SweepTask;
 import dev.vez.engine.admission.GroupDisk;
 import dev.vez.engine.admission.RequestValidator;
-import dev.vez.engine.catalogue.CatalogueView;
 import dev.vez.engine.catalogue.QueueDescriptor;
-import dev.vez.engine.delivery.QueueGroup;
+import dev.vez.engine.catalogue.QueueView;
+import dev.vez.engine.delivery.QueueRuntime;
 import dev.vez.ports.api.Redrive;
 import dev.vez.ports.result.Rejection;
 import dev.vez.ports.result.Result;
@@ -19,11 +19,11 @@ import org.jspecify.annotations.Nullable;
 /** Moves dead letters back to the queues they came from. */
 final class RedriveService {
 
-  private final CatalogueView catalogue;
-  private final QueueGroup group;
+  private final QueueView catalogue;
+  private final QueueRuntime group;
   private final GroupDisk disk;
 
-  RedriveService(QueueGroup group, GroupDisk disk) {
+  RedriveService(QueueRuntime group, GroupDisk disk) {
     this.catalogue = group.catalogue().queues();
     this.group = group;
     this.disk = disk;

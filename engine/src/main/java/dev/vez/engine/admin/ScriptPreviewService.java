@@ -7,10 +7,10 @@ import dev.vez.domain.message.MessageState;
 import dev.vez.domain.queue.QueueQueries;
 import dev.vez.domain.queue.stats.FlowCounts;
 import dev.vez.domain.queue.stats.MessageView;
-import dev.vez.engine.catalogue.CatalogueView;
 import dev.vez.engine.catalogue.QueueDescriptor;
+import dev.vez.engine.catalogue.QueueView;
 import dev.vez.engine.delivery.MessageSelection;
-import dev.vez.engine.delivery.QueueGroup;
+import dev.vez.engine.delivery.QueueRuntime;
 import dev.vez.engine.delivery.StoredMessage;
 import dev.vez.engine.hooks.ScriptRunner;
 import dev.vez.ports.api.ScriptPreview;
@@ -36,15 +36,15 @@ final class ScriptPreviewService {
   /** A preview ends after this many script runs have exceeded their limits. */
   private static final int OVERRUNS_MAX = 3;
 
-  private final CatalogueView catalogue;
-  private final QueueGroup group;
+  private final QueueView catalogue;
+  private final QueueRuntime group;
   private final HookCompiler compiler;
   private final Executor executor;
 
   /**
    * @param executor may run scripts
    */
-  ScriptPreviewService(QueueGroup group, HookCompiler compiler, Executor executor) {
+  ScriptPreviewService(QueueRuntime group, HookCompiler compiler, Executor executor) {
 
     this.catalogue = group.catalogue().queues();
     this.group = group;

@@ -14,11 +14,11 @@ import dev.vez.domain.record.SettingsRecord;
 import dev.vez.engine.admission.AdminCalls;
 import dev.vez.engine.admission.RequestLimits;
 import dev.vez.engine.admission.RequestValidator;
-import dev.vez.engine.catalogue.CatalogueView;
 import dev.vez.engine.catalogue.ConfigView;
 import dev.vez.engine.catalogue.PendingCatalogueCommand;
 import dev.vez.engine.catalogue.QueueDescriptor;
-import dev.vez.engine.delivery.QueueGroup;
+import dev.vez.engine.catalogue.QueueView;
+import dev.vez.engine.delivery.QueueRuntime;
 import dev.vez.engine.hooks.ScriptRunner;
 import dev.vez.ports.api.NewQueue;
 import dev.vez.ports.api.ScriptStatus;
@@ -57,9 +57,9 @@ public final class SettingsService implements SettingsAdmin {
   private static final Rejection ROUTE_AGAIN = new Rejection.LeaderUnknown();
 
   private final AdminCalls calls;
-  private final QueueGroup group;
+  private final QueueRuntime group;
   private final Supplier<GroupCoordinator> coordinator;
-  private final CatalogueView queues;
+  private final QueueView queues;
   private final ConfigView config;
   private final RequestValidator checks;
   private final ConfigLimits configLimits;
@@ -73,7 +73,7 @@ public final class SettingsService implements SettingsAdmin {
    */
   SettingsService(
       AdminCalls calls,
-      QueueGroup group,
+      QueueRuntime group,
       Supplier<GroupCoordinator> coordinator,
       RequestLimits limits,
       ConfigLimits configLimits,

@@ -4,7 +4,7 @@ import dev.vez.domain.command.CommandOutcome;
 import dev.vez.domain.command.StopJob;
 import dev.vez.domain.id.MessageId;
 import dev.vez.engine.catalogue.QueueDescriptor;
-import dev.vez.engine.delivery.QueueGroup;
+import dev.vez.engine.delivery.QueueRuntime;
 import dev.vez.engine.group.PendingRequest;
 import dev.vez.ports.limit.Client;
 import dev.vez.ports.result.Done;
@@ -26,7 +26,7 @@ final class StopRequest extends PendingRequest<Done> {
 
   /** Submits a request. The answer completes with its result. */
   static void submit(
-      QueueGroup group,
+      QueueRuntime group,
       String name,
       MessageId message,
       boolean isDropped,

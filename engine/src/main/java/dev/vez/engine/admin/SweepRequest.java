@@ -5,7 +5,7 @@ import dev.vez.domain.command.StartSweep;
 import dev.vez.domain.id.SweepId;
 import dev.vez.domain.record.SweepTask;
 import dev.vez.engine.catalogue.QueueDescriptor;
-import dev.vez.engine.delivery.QueueGroup;
+import dev.vez.engine.delivery.QueueRuntime;
 import dev.vez.engine.group.PendingRequest;
 import dev.vez.ports.limit.Client;
 import dev.vez.ports.result.Rejection;
@@ -33,7 +33,7 @@ final class SweepRequest<T> extends PendingRequest<T> {
   }
 
   /** Submits the request. The answer completes with its result. */
-  void submitTo(QueueGroup group, CompletableFuture<Result<T>> answer) {
+  void submitTo(QueueRuntime group, CompletableFuture<Result<T>> answer) {
     CompletionStage<Void> _ = thenAccept(answer::complete);
     group.submit(this);
   }

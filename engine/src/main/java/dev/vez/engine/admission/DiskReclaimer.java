@@ -1,7 +1,7 @@
 package dev.vez.engine.admission;
 
-import dev.vez.ports.consensus.ConsensusGroup;
 import dev.vez.ports.consensus.GroupView;
+import dev.vez.ports.consensus.ReplicatedLog;
 import dev.vez.ports.runtime.SerialExecutor;
 import dev.vez.ports.runtime.Timers;
 import dev.vez.ports.storage.StateStoreFactory;
@@ -28,7 +28,7 @@ public final class DiskReclaimer {
   private static final long SCRUB_INTERVAL_NANOS = TimeUnit.MINUTES.toNanos(5);
 
   private final StateStoreFactory stores;
-  private final Supplier<List<ConsensusGroup>> replicas;
+  private final Supplier<List<ReplicatedLog>> replicas;
   private final SerialExecutor executor;
   private volatile boolean running;
   private volatile boolean closed;
@@ -38,7 +38,7 @@ public final class DiskReclaimer {
    * @param executor for long, blocking work
    */
   public DiskReclaimer(
-      StateStoreFactory stores, Supplier<List<ConsensusGroup>> replicas, SerialExecutor executor) {
+      StateStoreFactory stores, Supplier<List<ReplicatedLog>> replicas, SerialExecutor executor) {
     this.stores = stores;
     this.replicas = replicas;
     this.executor = executor;
@@ -98,7 +98,7 @@ public final class DiskReclaimer {
     return CompletableFuture.completedStage(null);
   }
 
-  private static CompletionStage<?> takeSnapshot(ConsensusGroup replica) {
+  private static CompletionStage<?> takeSnapshot(ReplicatedLog replica) {
     GroupView view = replica.view();
     return view.committedIndex() <= view.snapshotIndex()
         ? CompletableFuture.completedStage(null)

@@ -1,7 +1,7 @@
 package dev.vez.engine.admission;
 
-import dev.vez.domain.message.Ownership;
-import dev.vez.domain.record.KeyState;
+import dev.vez.domain.message.RequestedTenantParser;
+import dev.vez.domain.record.UniqueKeyState;
 
 /**
  * Scopes unique keys and idempotency keys to a tenant. The state machine only knows strings that
@@ -21,7 +21,7 @@ public final class ScopedKey {
    * @param key empty for none, which gives an empty string
    */
   public static String of(String tenant, String key) {
-    return key.isEmpty() ? "" : Ownership.keyPrefix(tenant) + key;
+    return key.isEmpty() ? "" : RequestedTenantParser.keyPrefix(tenant) + key;
   }
 
   /**
@@ -29,7 +29,7 @@ public final class ScopedKey {
    * a schedule's run.
    */
   public static String keyOf(String scoped) {
-    if (KeyState.Schedule.isRunKey(scoped)) {
+    if (UniqueKeyState.Schedule.isRunKey(scoped)) {
       return "";
     }
     int end = scoped.indexOf(END_OF_LENGTH);

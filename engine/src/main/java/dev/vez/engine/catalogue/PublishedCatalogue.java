@@ -1,6 +1,6 @@
 package dev.vez.engine.catalogue;
 
-import dev.vez.domain.catalogue.NameOwners;
+import dev.vez.domain.catalogue.GroupOwnership;
 import dev.vez.domain.config.GroupSettings;
 import dev.vez.domain.config.Target;
 import dev.vez.domain.config.ThrottleKey;
@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class PublishedCatalogue {
 
-  private final CatalogueView queues;
+  private final QueueView queues;
   private final GroupId group;
   private final PublishedCatalogue ofDefault;
   private final HookCompiler compiler;
@@ -57,7 +57,7 @@ public final class PublishedCatalogue {
     this.compiler =
         compilers.apply(
             key -> (ThrottleKey.limitOf(key) == null ? this.ofDefault.config : config).get(key));
-    this.queues = new CatalogueView(group.number(), compiler, config);
+    this.queues = new QueueView(group.number(), compiler, config);
   }
 
   /** The group whose queues and settings this catalogue has. */
@@ -86,8 +86,8 @@ public final class PublishedCatalogue {
   }
 
   /** The owners of names, according to {@link #directory}. */
-  public NameOwners owners() {
-    return new NameOwners(directory().groups());
+  public GroupOwnership owners() {
+    return new GroupOwnership(directory().groups());
   }
 
   /**
@@ -100,7 +100,7 @@ public final class PublishedCatalogue {
   }
 
   /** The queues. */
-  public CatalogueView queues() {
+  public QueueView queues() {
     return queues;
   }
 
@@ -138,7 +138,7 @@ public final class PublishedCatalogue {
   }
 
   /** Runs {@code then} when this catalogue contains the changes up to a log index. */
-  public void whenShown(long index, Runnable then) {
+  public void whenVisible(long index, Runnable then) {
     shown.when(index, then);
   }
 

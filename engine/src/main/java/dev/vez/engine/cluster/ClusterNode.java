@@ -3,10 +3,10 @@ package dev.vez.engine.cluster;
 import dev.vez.domain.id.GroupId;
 import dev.vez.engine.access.ApiKeyChanges;
 import dev.vez.engine.catalogue.MemberView;
-import dev.vez.engine.cluster.leadership.ConsensusGroupClient;
 import dev.vez.engine.cluster.leadership.LeaderDirectory;
 import dev.vez.engine.cluster.leadership.LeaderFailureDetector;
 import dev.vez.engine.cluster.leadership.LeadershipTransfer;
+import dev.vez.engine.cluster.leadership.RaftAdminClient;
 import dev.vez.engine.cluster.membership.MembershipReconciler;
 import dev.vez.engine.cluster.membership.MembershipService;
 import dev.vez.engine.cluster.peer.ClusterSetup;
@@ -19,7 +19,7 @@ import dev.vez.engine.cluster.routing.ClusterAdminService;
 import dev.vez.engine.cluster.routing.LeaderRouter;
 import dev.vez.engine.cluster.routing.NamedGroupPeers;
 import dev.vez.engine.cluster.routing.PeerRequestHandler;
-import dev.vez.engine.delivery.QueueGroup;
+import dev.vez.engine.delivery.QueueRuntime;
 import dev.vez.ports.api.ClusterAdmin;
 import dev.vez.ports.api.Problem;
 import dev.vez.ports.peers.PeerService;
@@ -52,40 +52,39 @@ public final class ClusterNode {
    * Creates a member. {@link #start} starts its background tasks.
    *
    * @param setup identity of this node and its cluster
-   * @param queueGroup this node's replica of {@code default}
+   * @param runtime this node's replica of {@code default}
    * @param router finds the leader of that group
    * @param localApiKeys commits changes if this node is that leader
    * @param executor runs calls that have waited for a leader
    */
   public ClusterNode(
       ClusterSetup setup,
-      ConsensusGroupClient.Host host,
-      QueueGroup queueGroup,
+      RaftAdminClient.Host host,
+      QueueRuntime runtime,
       LeaderRouter router,
       ApiKeyChanges localApiKeys,
       NamedGroupPeers namedGroups,
       Executor executor) {
     this.executor = executor;
     this.router = router;
-    MemberView members = queueGroup.catalogue().members();
+    MemberView members = runtime.catalogue().members();
     PeerClient peerClient = host.peers();
     Timers timers = host.timers();
     LeaderDirectory leaders = router.leaders();
-    ConsensusGroupClient control =
-        new ConsensusGroupClient(
-            host, GroupId.DEFAULT.number(), queueGroup.replica(), leaders::isHere);
-    MembershipService membership = new MembershipService(queueGroup);
-    readIndex = CatalogueReadIndex.ofDefault(queueGroup, leaders, peerClient, timers);
+    RaftAdminClient control =
+        new RaftAdminClient(host, GroupId.DEFAULT.number(), runtime.replica(), leaders::isHere);
+    MembershipService membership = new MembershipService(runtime);
+    readIndex = CatalogueReadIndex.ofDefault(runtime, leaders, peerClient, timers);
     clusterAdmin = new ClusterAdminService(setup, members, membership, control, namedGroups);
 
     apiKeys = new ApiKeyChangesAtLeader(localApiKeys, router, peerClient);
     peerRequestHandler =
         new PeerRequestHandler(
-            setup, queueGroup, leaders, membership, control, localApiKeys, namedGroups);
+            setup, runtime, leaders, membership, control, localApiKeys, namedGroups);
     this.membershipReconciler =
         new MembershipReconciler(
             setup,
-            queueGroup,
+            runtime,
             leaders::isHere,
             control,
             () -> announce(setup, host.newestMachineVersion(), peerClient, membership, router),

@@ -27,7 +27,7 @@ public final class JsonText {
       case '\r' -> json.append("\\r");
       case '\t' -> json.append("\\t");
       default -> {
-        if (isDeceptive(c)) {
+        if (needsEscaping(c)) {
           for (char unit : Character.toChars(c)) {
             json.append("\\u%04x".formatted((int) unit));
           }
@@ -42,7 +42,7 @@ public final class JsonText {
    * Whether a terminal would interpret a character instead of displaying it: control characters,
    * and invisible ones such as bidi overrides, which can make one name look like another.
    */
-  public static boolean isDeceptive(int codePoint) {
+  public static boolean needsEscaping(int codePoint) {
     return switch (Character.getType(codePoint)) {
       case Character.CONTROL,
           Character.FORMAT,

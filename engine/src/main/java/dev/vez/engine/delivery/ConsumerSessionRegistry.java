@@ -227,7 +227,7 @@ final class ConsumerSessionRegistry {
     if (session == null || session.isDetached()) {
       detachUnknown(command.queue(), command.consumer());
     } else if (isAllDelivered && !session.hasReceived()) {
-      session.subscription().noteFoundNothing();
+      session.subscription().markEmptyPoll();
     }
   }
 

@@ -109,7 +109,7 @@ final class ConsumerSubscription implements Subscription {
   }
 
   /** Must be called before the subscription is accepted. */
-  void noteFoundNothing() {
+  void markEmptyPoll() {
     foundNothing = true;
   }
 

@@ -10,7 +10,7 @@ import dev.vez.domain.id.QueueId;
 import dev.vez.domain.message.Bytes;
 import dev.vez.domain.message.FailureHistory;
 import dev.vez.engine.admission.ScopedKey;
-import dev.vez.engine.catalogue.CatalogueView;
+import dev.vez.engine.catalogue.QueueView;
 import dev.vez.engine.group.LogClock;
 import dev.vez.ports.delivery.Delivery;
 import dev.vez.ports.delivery.MessageContent;
@@ -42,14 +42,14 @@ final class DeliveryEffectRunner {
   private final Clock clock;
   private final LogClock logClock;
   private volatile long clockOffsetMillis;
-  private final CatalogueView queues;
+  private final QueueView queues;
 
   DeliveryEffectRunner(
       StoredMessageReader messages,
       LeaseCheck leaseCheck,
       Clock clock,
       LogClock logClock,
-      CatalogueView queues) {
+      QueueView queues) {
     this.messages = messages;
     this.leaseCheck = leaseCheck;
     this.clock = clock;

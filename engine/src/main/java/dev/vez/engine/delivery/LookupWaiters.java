@@ -1,10 +1,10 @@
 package dev.vez.engine.delivery;
 
 import dev.vez.domain.id.QueueId;
-import dev.vez.domain.record.KeyState;
 import dev.vez.domain.record.Mutation;
 import dev.vez.domain.record.RecordKey;
 import dev.vez.domain.record.UniqueKeyRecord;
+import dev.vez.domain.record.UniqueKeyState;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -58,7 +58,7 @@ public final class LookupWaiters {
     for (Mutation mutation : mutations) {
       switch (mutation) {
         case Mutation.Put(UniqueKeyRecord record, _)
-            when record.state() instanceof KeyState.Outcome ->
+            when record.state() instanceof UniqueKeyState.Outcome ->
             woken.addAll(of(record.queue()).getOrDefault(record.uniqueKey(), Set.of()));
         case Mutation.Remove(RecordKey.OfUniqueKey(var queue, var uniqueKey)) ->
             woken.addAll(of(queue).getOrDefault(uniqueKey, Set.of()));

@@ -100,12 +100,12 @@ public final class QueueMetrics {
         ? null
         : () -> {
           report(tallies, deliveries);
-          tellOfScheduling(turns, tokens);
+          reportScheduling(turns, tokens);
           dropped.forEach(this::report);
         };
   }
 
-  private void tellOfScheduling(List<SchedulingRounds> turns, List<ThrottleDecisions> tokens) {
+  private void reportScheduling(List<SchedulingRounds> turns, List<ThrottleDecisions> tokens) {
     for (SchedulingRounds taken : turns) {
       String name = names.apply(taken.queue());
       if (name != null) {

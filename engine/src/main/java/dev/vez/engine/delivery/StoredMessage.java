@@ -4,7 +4,7 @@ import dev.vez.domain.message.BatchRef;
 import dev.vez.domain.message.FailedAttempt;
 import dev.vez.domain.message.MessageMetadata;
 import dev.vez.engine.admission.ScopedKey;
-import dev.vez.engine.catalogue.CatalogueView;
+import dev.vez.engine.catalogue.QueueView;
 import dev.vez.ports.delivery.BatchKey;
 import dev.vez.ports.delivery.MessageContent;
 import org.jspecify.annotations.Nullable;
@@ -23,7 +23,7 @@ public record StoredMessage(
    * Returns the batch of a message as clients know it; null for none, or if the queue of the
    * follow-up was deleted.
    */
-  public static @Nullable BatchKey batchOf(MessageMetadata message, CatalogueView queues) {
+  public static @Nullable BatchKey batchOf(MessageMetadata message, QueueView queues) {
     BatchRef batch = message.traits().batch();
     String queue = batch == null ? null : queues.nameOf(batch.queue());
     return batch == null || queue == null

@@ -25,7 +25,7 @@ public interface GroupListener<M extends StateMachine> {
 
   /**
    * Whether this node, which was elected and has applied all earlier entries, may start to lead. If
-   * not, it waits for {@link GroupReplica#resumeLeading}.
+   * not, it waits for {@link ReplicatedStateMachine#resumeLeading}.
    */
   default boolean mayLead() {
     return true;

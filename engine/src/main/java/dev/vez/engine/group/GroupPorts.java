@@ -1,6 +1,6 @@
 package dev.vez.engine.group;
 
-import dev.vez.ports.consensus.ConsensusGroupFactory;
+import dev.vez.ports.consensus.ReplicatedLogFactory;
 import dev.vez.ports.runtime.Clock;
 import dev.vez.ports.runtime.ClockOffsetStore;
 import dev.vez.ports.runtime.SerialExecutorFactory;
@@ -29,5 +29,5 @@ public record GroupPorts(
     Timers timers,
     SerialExecutorFactory executors,
     StateStoreFactory stores,
-    ConsensusGroupFactory consensus,
+    ReplicatedLogFactory consensus,
     Telemetry telemetry) {}

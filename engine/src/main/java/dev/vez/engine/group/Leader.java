@@ -8,12 +8,12 @@ import dev.vez.domain.statemachine.ApplyResult;
 import dev.vez.domain.statemachine.LogEntry;
 import dev.vez.domain.statemachine.Proposal;
 import dev.vez.engine.codec.LogEntryCodec;
-import dev.vez.engine.standalone.InProcessConsensusGroup;
-import dev.vez.ports.consensus.ConsensusGroup;
+import dev.vez.engine.standalone.InProcessLog;
 import dev.vez.ports.consensus.ProposalResult;
 import dev.vez.ports.consensus.ProposalResult.Committed;
 import dev.vez.ports.consensus.ProposalResult.NotLeader;
 import dev.vez.ports.consensus.ProposalResult.Unknown;
+import dev.vez.ports.consensus.ReplicatedLog;
 import dev.vez.ports.result.Rejection;
 import dev.vez.ports.runtime.Timers;
 import java.util.ArrayList;
@@ -52,7 +52,7 @@ final class Leader {
   private final long term;
   private final LogClock logClock;
   private final Inbox inbox;
-  private final ConsensusGroup consensus;
+  private final ReplicatedLog consensus;
   private final GroupOptions options;
   private final BecomeLeader takeOver;
   private final Executor loop;
@@ -94,7 +94,7 @@ final class Leader {
       long term,
       LogClock logClock,
       Inbox inbox,
-      ConsensusGroup consensus,
+      ReplicatedLog consensus,
       GroupOptions options,
       BecomeLeader takeOver,
       Timers timers,
@@ -300,7 +300,7 @@ final class Leader {
     proposed.put(entry.sequence(), entry);
     inFlight++;
     workInFlight += entry.work();
-    if (consensus instanceof InProcessConsensusGroup alone && alone.commit(proposal)) {
+    if (consensus instanceof InProcessLog alone && alone.commit(proposal)) {
       return;
     }
     CompletionStage<ProposalResult> answer;

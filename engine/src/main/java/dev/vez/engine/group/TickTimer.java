@@ -27,7 +27,7 @@ final class TickTimer implements InternalCommand {
   private final Timers timers;
   private final Executor loop;
   private final Consumer<InternalCommand> proposer;
-  private long wishMicros = NEVER;
+  private long requestedMicros = NEVER;
   private long armedMicros = NEVER;
   private boolean tickOutstanding;
   private boolean cancelled;
@@ -51,7 +51,7 @@ final class TickTimer implements InternalCommand {
    *     at once
    */
   void requestTickAt(long micros, long entryMicros) {
-    wishMicros = micros <= entryMicros ? micros : roundUp(micros);
+    requestedMicros = micros <= entryMicros ? micros : roundUp(micros);
     check();
   }
 
@@ -61,7 +61,7 @@ final class TickTimer implements InternalCommand {
    */
   void tickApplied() {
     tickOutstanding = false;
-    wishMicros = NEVER;
+    requestedMicros = NEVER;
   }
 
   /** Proposes no more ticks. */
@@ -75,15 +75,15 @@ final class TickTimer implements InternalCommand {
   }
 
   private void check() {
-    if (tickOutstanding || cancelled || wishMicros == NEVER) {
+    if (tickOutstanding || cancelled || requestedMicros == NEVER) {
       return;
     }
     long nowMicros = logClock.nowMicros();
-    if (wishMicros <= nowMicros) {
+    if (requestedMicros <= nowMicros) {
       tickOutstanding = true;
       proposer.accept(this);
-    } else if (wishMicros < armedMicros) {
-      long micros = wishMicros;
+    } else if (requestedMicros < armedMicros) {
+      long micros = requestedMicros;
       armedMicros = micros;
       timers.schedule(
           TimeUnit.MICROSECONDS.toNanos(micros - nowMicros),

@@ -6,8 +6,8 @@
  *
  * <ol>
  *   <li>The consensus library elects this node and calls {@code onLeaderReady} with the new term.
- *   <li>{@code GroupReplica} creates a {@code Leader} for this term, which proposes {@code
- *       BecomeLeader} and nothing else. Requests are still rejected with NOT_LEADER.
+ *   <li>{@code ReplicatedStateMachine} creates a {@code Leader} for this term, which proposes
+ *       {@code BecomeLeader} and nothing else. Requests are still rejected with NOT_LEADER.
  *   <li>Applying {@code BecomeLeader} detaches the consumers of the previous leader. Their leases
  *       stay valid until they are settled or expire.
  *   <li>The inbox opens, the listener of the replica is notified, and clients can attach again.

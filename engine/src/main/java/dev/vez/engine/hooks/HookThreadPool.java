@@ -83,11 +83,11 @@ public final class HookThreadPool {
     while (runNext()) {
       // Rejects the tasks that are not blocked by a running script of the same origin or client.
     }
-    tellIfQuiet();
+    notifyIfIdle();
     return quiet;
   }
 
-  private void tellIfQuiet() {
+  private void notifyIfIdle() {
     boolean isQuiet;
     synchronized (lock) {
       isQuiet = closed && all.requests() == 0;
@@ -159,7 +159,7 @@ public final class HookThreadPool {
       synchronized (lock) {
         origin.ended(task, isUnfinished, nanos);
       }
-      tellIfQuiet();
+      notifyIfIdle();
     }
   }
 

@@ -9,9 +9,9 @@ import dev.vez.domain.id.MessageId;
 import dev.vez.domain.message.OnConflict;
 import dev.vez.domain.message.Publication;
 import dev.vez.engine.admission.RequestValidator;
-import dev.vez.engine.catalogue.CatalogueView;
 import dev.vez.engine.catalogue.QueueDescriptor;
-import dev.vez.engine.delivery.QueueGroup;
+import dev.vez.engine.catalogue.QueueView;
+import dev.vez.engine.delivery.QueueRuntime;
 import dev.vez.engine.hooks.HookTask;
 import dev.vez.engine.hooks.HookThreadPool;
 import dev.vez.engine.hooks.QueueScript;
@@ -39,8 +39,8 @@ final class EnqueueHookStage {
   private final HookThreadPool threads;
   private final ScriptRunner runner;
   private final RequestValidator checks;
-  private final QueueGroup group;
-  private final CatalogueView catalogue;
+  private final QueueRuntime group;
+  private final QueueView catalogue;
   private final MessageIdGenerator ids;
   private final ScheduleTimes times;
   private final Clock clock;
@@ -49,7 +49,7 @@ final class EnqueueHookStage {
       HookThreadPool threads,
       ScriptRunner runner,
       RequestValidator checks,
-      QueueGroup group,
+      QueueRuntime group,
       MessageIdGenerator ids,
       ScheduleTimes times,
       Clock clock) {
@@ -115,13 +115,13 @@ final class EnqueueHookStage {
       return;
     }
     while (call.hasNext()) {
-      judgeNext(call, call.queue());
+      processNext(call, call.queue());
     }
     submit.run();
   }
 
   /** Resolves or rejects the next message, with the script and the settings of {@code queue}. */
-  void judgeNext(PendingPublish call, QueueDescriptor queue) {
+  void processNext(PendingPublish call, QueueDescriptor queue) {
     // A single message was validated on arrival.
     Rejection problem = call.isSingle() ? null : checks.message(call.next());
     if (problem == null) {
@@ -266,7 +266,7 @@ final class EnqueueHookStage {
       QueueDescriptor current = catalogue.find(call.queue().id());
 
       for (int i = 0; i < MESSAGES_AT_ONCE && call.hasNext(); i++) {
-        judgeNext(call, current == null ? call.queue() : current);
+        processNext(call, current == null ? call.queue() : current);
       }
       if (!call.hasNext()) {
         submit.run();

@@ -7,7 +7,7 @@ import dev.vez.domain.id.MessageId;
 import dev.vez.domain.message.Bytes;
 import dev.vez.domain.record.LeaseRecord;
 import dev.vez.engine.catalogue.QueueDescriptor;
-import dev.vez.engine.delivery.QueueGroup;
+import dev.vez.engine.delivery.QueueRuntime;
 import dev.vez.engine.hooks.HookTask;
 import dev.vez.engine.hooks.HookThreadPool;
 import dev.vez.engine.hooks.QueueScript;
@@ -52,7 +52,7 @@ final class FailureHookStage {
   CompletionStage<Result<Settled>> nack(
       QueueDescriptor queue,
       QueueScript<FailureHook> script,
-      QueueGroup group,
+      QueueRuntime group,
       NackMessage unjudged) {
     Nack nack = new Nack(queue, script, group, unjudged);
     nack.start();
@@ -63,7 +63,7 @@ final class FailureHookStage {
 
     private final QueueDescriptor queue;
     private final QueueScript<FailureHook> script;
-    private final QueueGroup group;
+    private final QueueRuntime group;
     private final NackMessage unjudged;
     private final MessageId message;
     private final LeaseId named;
@@ -72,7 +72,7 @@ final class FailureHookStage {
     Nack(
         QueueDescriptor queue,
         QueueScript<FailureHook> script,
-        QueueGroup group,
+        QueueRuntime group,
         NackMessage unjudged) {
       this.queue = queue;
       this.script = script;

@@ -6,7 +6,7 @@ import dev.vez.domain.command.Tick;
 import dev.vez.domain.queue.stats.JobStatus;
 import dev.vez.engine.admission.ScopedKey;
 import dev.vez.engine.catalogue.QueueDescriptor;
-import dev.vez.engine.delivery.QueueGroup;
+import dev.vez.engine.delivery.QueueRuntime;
 import dev.vez.engine.group.PendingRequest;
 import dev.vez.ports.api.Lookup;
 import dev.vez.ports.limit.Client;
@@ -40,13 +40,13 @@ final class LookupService {
    */
   private static final int BOUND_UNITS = 10;
 
-  private final QueueGroup group;
+  private final QueueRuntime group;
   private final Clock clock;
   private final Timers timers;
   private final FairQuota<Client> calls =
       new FairQuota<>("lookups", "concurrent lookups", CALLS_MAX, SHARES);
 
-  LookupService(QueueGroup group, Clock clock, Timers timers) {
+  LookupService(QueueRuntime group, Clock clock, Timers timers) {
     this.group = group;
     this.clock = clock;
     this.timers = timers;

@@ -23,10 +23,10 @@ import dev.vez.engine.admission.RequestLimits;
 import dev.vez.engine.admission.RequestValidator;
 import dev.vez.engine.admission.ScopedKey;
 import dev.vez.engine.admission.Utf8;
-import dev.vez.engine.catalogue.CatalogueView;
 import dev.vez.engine.catalogue.QueueDescriptor;
-import dev.vez.engine.delivery.FailureJudge;
-import dev.vez.engine.delivery.QueueGroup;
+import dev.vez.engine.catalogue.QueueView;
+import dev.vez.engine.delivery.HookEffectHandler;
+import dev.vez.engine.delivery.QueueRuntime;
 import dev.vez.engine.hooks.HookOptions;
 import dev.vez.engine.hooks.HookThreadPool;
 import dev.vez.engine.hooks.QueueScript;
@@ -66,15 +66,15 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /** Service for producers and consumers. */
-public final class MessagingService implements Messaging, FailureJudge {
+public final class MessagingService implements Messaging, HookEffectHandler {
 
   /** Each client is guaranteed 1/N of the memory for names returned by scripts. */
   private static final int NAME_SHARES = 1_000;
 
   private final Admission admission;
   private final GroupDisk disk;
-  private final CatalogueView catalogue;
-  private final QueueGroup group;
+  private final QueueView catalogue;
+  private final QueueRuntime group;
   private final RequestLimits limits;
   private final RequestValidator checks;
   private final FairQuota<Client> nameMemory;
@@ -98,7 +98,7 @@ public final class MessagingService implements Messaging, FailureJudge {
   public MessagingService(
       Admission admission,
       GroupDisk disk,
-      QueueGroup group,
+      QueueRuntime group,
       RequestLimits limits,
       HookOptions hookOptions,
       CronParser cron,

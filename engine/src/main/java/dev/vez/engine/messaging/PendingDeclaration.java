@@ -3,10 +3,10 @@ package dev.vez.engine.messaging;
 import dev.vez.domain.command.CommandOutcome;
 import dev.vez.domain.command.DeclareSchedules;
 import dev.vez.domain.command.PublishMessages;
-import dev.vez.domain.message.KeyClaim;
+import dev.vez.domain.message.UniqueKeyClaim;
 import dev.vez.engine.admission.RequestValidator;
 import dev.vez.engine.admission.ScopedKey;
-import dev.vez.engine.delivery.QueueGroup;
+import dev.vez.engine.delivery.QueueRuntime;
 import dev.vez.engine.group.PendingRequest;
 import dev.vez.ports.api.PublishInput;
 import dev.vez.ports.limit.Client;
@@ -98,7 +98,7 @@ final class PendingDeclaration extends PendingRequest<DeclareSchedules.Declared>
   }
 
   /** Submits the command, unless a schedule was rejected. */
-  void submit(QueueGroup group) {
+  void submit(QueueRuntime group) {
     for (int i = 0; i < publish.results().size(); i++) {
       if (publish.results().get(i) instanceof Result.Rejected<?>(var reason)) {
         refused(at(i, reason));
@@ -136,7 +136,7 @@ final class PendingDeclaration extends PendingRequest<DeclareSchedules.Declared>
     switch ((DeclareSchedules.Outcome) outcome) {
       case DeclareSchedules.Declared declared -> accept(declared);
       case DeclareSchedules.Conflict(var claim) ->
-          refused(new Rejection.UniqueKeyConflict(claim, KeyClaim.Kind.SCHEDULE));
+          refused(new Rejection.UniqueKeyConflict(claim, UniqueKeyClaim.Kind.SCHEDULE));
       case DeclareSchedules.TooManyTenants() -> refused(publish.tooManyTenants());
       case CommandOutcome.QueueNotFound() ->
           refused(new Rejection.QueueNotFound(publish.queue().name()));

@@ -16,7 +16,7 @@ import dev.vez.domain.message.LimitAmount;
 import dev.vez.domain.message.WorkReport;
 import dev.vez.engine.admission.ScopedKey;
 import dev.vez.engine.catalogue.QueueDescriptor;
-import dev.vez.engine.delivery.QueueGroup;
+import dev.vez.engine.delivery.QueueRuntime;
 import dev.vez.engine.group.PendingRequest;
 import dev.vez.ports.delivery.Settled;
 import dev.vez.ports.delivery.Settlement;
@@ -100,14 +100,14 @@ abstract class PendingSettlement<T> extends PendingRequest<T> {
 
     private final List<Settlement.Ack> acks;
     private final boolean canWait;
-    private final QueueGroup group;
+    private final QueueRuntime group;
 
     /** The late acks among them, by their index. */
     private final Map<Integer, LateAck> late = new HashMap<>(0);
 
     private boolean isRepeated;
 
-    Acks(QueueDescriptor queue, List<Settlement.Ack> acks, boolean canWait, QueueGroup group) {
+    Acks(QueueDescriptor queue, List<Settlement.Ack> acks, boolean canWait, QueueRuntime group) {
       super(queue, command(queue, acks));
       this.acks = acks;
       this.canWait = canWait;

@@ -14,7 +14,7 @@ import dev.vez.domain.queue.QueueQueries;
 import dev.vez.domain.record.LeaseRecord;
 import dev.vez.engine.admission.RequestLimits;
 import dev.vez.engine.catalogue.QueueDescriptor;
-import dev.vez.engine.delivery.QueueGroup;
+import dev.vez.engine.delivery.QueueRuntime;
 import dev.vez.engine.group.PendingRequest;
 import dev.vez.engine.hooks.HookTask;
 import dev.vez.engine.hooks.HookThreadPool;
@@ -48,14 +48,14 @@ final class PublishingAckStage {
   /** Number of messages after which other tasks can use the hook thread. */
   private static final int MESSAGES_AT_ONCE = 8;
 
-  private final QueueGroup group;
+  private final QueueRuntime group;
   private final HookThreadPool threads;
   private final EnqueueHookStage enqueueHooks;
   private final RequestLimits limits;
   private final FairQuota<Client> nameMemory;
 
   PublishingAckStage(
-      QueueGroup group,
+      QueueRuntime group,
       HookThreadPool threads,
       EnqueueHookStage enqueueHooks,
       RequestLimits limits,
@@ -214,7 +214,7 @@ final class PublishingAckStage {
               this::resolveBatch);
       resolved.add(call);
       // The script and the settings may have changed while the ack was waiting.
-      enqueueHooks.judgeNext(
+      enqueueHooks.processNext(
           call, Objects.requireNonNullElse(group.catalogue().queues().find(target.id()), target));
       if (call.lastResult() instanceof Result.Rejected<PublishedMessage>(var reason)) {
         return reason;

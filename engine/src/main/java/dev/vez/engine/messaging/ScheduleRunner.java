@@ -8,14 +8,14 @@ import dev.vez.domain.id.QueueId;
 import dev.vez.domain.message.Bytes;
 import dev.vez.domain.message.MessageTraits;
 import dev.vez.domain.message.NewMessage;
-import dev.vez.domain.record.KeyState;
+import dev.vez.domain.record.UniqueKeyState;
 import dev.vez.engine.admission.GroupDisk;
 import dev.vez.engine.admission.KeyedOperationLimit;
 import dev.vez.engine.admission.OperationLimit;
 import dev.vez.engine.admission.ScopedKey;
 import dev.vez.engine.catalogue.QueueDescriptor;
 import dev.vez.engine.delivery.MessageSelection;
-import dev.vez.engine.delivery.QueueGroup;
+import dev.vez.engine.delivery.QueueRuntime;
 import dev.vez.engine.delivery.StoredMessage;
 import dev.vez.engine.group.PendingRequest;
 import dev.vez.engine.hooks.HookTask;
@@ -60,7 +60,7 @@ final class ScheduleRunner {
   /** Maximum number of rounds per client, so that slow scripts do not delay other clients. */
   private static final int ROUNDS_PER_CLIENT_MAX = 4;
 
-  private final QueueGroup group;
+  private final QueueRuntime group;
   private final HookThreadPool threads;
   private final EnqueueHookStage hooks;
   private final GroupDisk disk;
@@ -76,7 +76,7 @@ final class ScheduleRunner {
   private final LogThrottle warnings = new LogThrottle();
 
   ScheduleRunner(
-      QueueGroup group,
+      QueueRuntime group,
       HookThreadPool threads,
       EnqueueHookStage hooks,
       GroupDisk disk,
@@ -203,7 +203,7 @@ final class ScheduleRunner {
     }
 
     private void answer(ScheduleDue question, StoredMessage stored) {
-      KeyState.Schedule schedule = question.schedule();
+      UniqueKeyState.Schedule schedule = question.schedule();
       long nowMillis = clock.wallMillis();
       if (schedule.requestedMicros() == 0
           && !schedule.rule().isInterval()

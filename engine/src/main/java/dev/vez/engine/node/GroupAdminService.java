@@ -1,6 +1,6 @@
 package dev.vez.engine.node;
 
-import dev.vez.domain.catalogue.NodeChooser;
+import dev.vez.domain.catalogue.ReplicaPlacementPolicy;
 import dev.vez.domain.command.GroupCommand;
 import dev.vez.domain.command.GroupCommand.Candidate;
 import dev.vez.domain.config.NamePatterns;
@@ -179,7 +179,8 @@ record GroupAdminService(NamedGroups groups, GroupStatusReader statuses, int gro
   private CompletionStage<Result<List<Candidate>>> updateCapacity(
       int smallest, List<Candidate> candidates) {
     DirectoryRecord directory = groups.directory();
-    NodeChooser chooser = new NodeChooser(directory.groups(), groups.members().all(), candidates);
+    ReplicaPlacementPolicy chooser =
+        new ReplicaPlacementPolicy(directory.groups(), groups.members().all(), candidates);
     return smallest == directory.groupsMax()
             && directory.groups().stream().map(NamedGroup::placement).noneMatch(chooser::canGrow)
         ? CompletableFuture.completedFuture(Result.accepted(candidates))

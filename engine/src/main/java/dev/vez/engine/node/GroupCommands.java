@@ -2,7 +2,7 @@ package dev.vez.engine.node;
 
 import dev.vez.domain.command.GroupCommand;
 import dev.vez.domain.id.GroupId;
-import dev.vez.engine.Engine;
+import dev.vez.engine.GroupServices;
 import dev.vez.engine.cluster.peer.PeerClient;
 import dev.vez.engine.cluster.peer.PeerCodec;
 import dev.vez.engine.cluster.peer.proto.PeerRequest;
@@ -23,11 +23,13 @@ import org.jspecify.annotations.Nullable;
 /**
  * Commits the nodes' own commands for groups, at whichever node leads the log.
  *
- * @param engines returns this node's engine of a group, or null
+ * @param groupServices returns this node's engine of a group, or null
  * @param peers null on a standalone node
  */
 record GroupCommands(
-    GroupRouter router, IntFunction<@Nullable Engine> engines, @Nullable PeerClient peers) {
+    GroupRouter router,
+    IntFunction<@Nullable GroupServices> groupServices,
+    @Nullable PeerClient peers) {
 
   private static final long RETRY_AFTER_MILLIS = 30_000;
 
@@ -62,12 +64,12 @@ record GroupCommands(
 
   /** Commits a command if this node leads the group. */
   CompletionStage<Result<Done>> commitHere(int group, GroupCommand command) {
-    Engine engine = engines.apply(group);
-    if (engine == null) {
+    GroupServices services = groupServices.apply(group);
+    if (services == null) {
       return Result.completed(new Rejection.LeaderUnknown());
     }
     return Result.then(
-        engine.group().submit(command),
+        services.group().submit(command),
         outcome ->
             switch ((GroupCommand.Outcome) outcome) {
               case GroupCommand.Changed() ->

@@ -2,7 +2,7 @@ package dev.vez.engine.node;
 
 import dev.vez.domain.command.GroupCommand;
 import dev.vez.domain.record.NamedGroup;
-import dev.vez.engine.cluster.leadership.ConsensusGroupClient;
+import dev.vez.engine.cluster.leadership.RaftAdminClient;
 import dev.vez.engine.cluster.peer.NodeState;
 import dev.vez.engine.cluster.peer.PeerCodec;
 import dev.vez.engine.cluster.peer.proto.PeerReply;
@@ -82,9 +82,9 @@ record GroupPeers(NamedGroups groups, GroupAdminService admin) implements NamedG
   }
 
   @Override
-  public List<ConsensusGroupClient> hosted() {
+  public List<RaftAdminClient> hosted() {
     return groups.replicas().all().stream()
-        .map(each -> groups.control(each.engine().id().number()))
+        .map(each -> groups.control(each.services().id().number()))
         .toList();
   }
 

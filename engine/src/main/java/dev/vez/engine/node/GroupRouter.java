@@ -2,7 +2,7 @@ package dev.vez.engine.node;
 
 import dev.vez.domain.id.GroupId;
 import dev.vez.domain.record.NamedGroup;
-import dev.vez.engine.Engine;
+import dev.vez.engine.GroupServices;
 import dev.vez.engine.NodeResources;
 import dev.vez.engine.admission.Admission;
 import dev.vez.engine.catalogue.PublishedCatalogue;
@@ -44,23 +44,23 @@ final class GroupRouter implements CallRouter {
   private final Map<Integer, LeaderRouter> named = new ConcurrentSkipListMap<>();
 
   /**
-   * @param engine of {@code default}
+   * @param services of {@code default}
    * @param statuses returns who leads a named group
    * @param refresh completes when this node's directory is up to date
    * @param executor runs calls that have waited for a leader
    */
   GroupRouter(
       NodeResources node,
-      Engine engine,
+      GroupServices services,
       Function<GroupId, GroupStatus> statuses,
       Supplier<CompletionStage<Result<Done>>> refresh,
       Executor executor) {
     this.node = node;
-    this.catalogue = engine.group().catalogue();
+    this.catalogue = services.group().catalogue();
     this.statuses = statuses;
     this.refresh = refresh;
     this.executor = executor;
-    ofDefault = newRouter(GroupId.DEFAULT, engine.admission(), engine::status);
+    ofDefault = newRouter(GroupId.DEFAULT, services.admission(), services::status);
     admission.open();
   }
 
@@ -153,7 +153,7 @@ final class GroupRouter implements CallRouter {
               if (!belongsHere.getAsBoolean()) {
                 return call(route, here, there);
               }
-              router.waitedInVain();
+              router.recordWaitTimeout();
               return group.isDefault()
                   ? CompletableFuture.completedFuture(result)
                   : Result.<T>completed(unavailable(group, route));

@@ -4,12 +4,12 @@ import dev.vez.domain.id.GroupId;
 import dev.vez.domain.record.DirectoryRecord;
 import dev.vez.domain.record.MemberRecord;
 import dev.vez.domain.record.NamedGroup;
-import dev.vez.engine.Engine;
+import dev.vez.engine.GroupServices;
 import dev.vez.engine.NodeResources;
 import dev.vez.engine.catalogue.MemberView;
 import dev.vez.engine.catalogue.PublishedCatalogue;
-import dev.vez.engine.cluster.leadership.ConsensusGroupClient;
 import dev.vez.engine.cluster.leadership.LeaderDirectory;
+import dev.vez.engine.cluster.leadership.RaftAdminClient;
 import dev.vez.engine.cluster.membership.GroupReconciler;
 import dev.vez.engine.cluster.peer.NodeReports;
 import dev.vez.engine.cluster.peer.proto.NodeReport;
@@ -52,9 +52,9 @@ final class NamedGroups {
   private record Waiter(BooleanSupplier condition, CompletableFuture<Boolean> isMet) {}
 
   private final NodeResources node;
-  private final Engine ofDefault;
+  private final GroupServices ofDefault;
   private final PublishedCatalogue catalogue;
-  private final ConsensusGroupClient.@Nullable Host cluster;
+  private final RaftAdminClient.@Nullable Host cluster;
   private final SerialExecutor executor;
   private final NodeReports reports;
   private final ReplicaHost replicas;
@@ -82,9 +82,9 @@ final class NamedGroups {
    */
   NamedGroups(
       NodeResources node,
-      Engine ofDefault,
+      GroupServices ofDefault,
       @Nullable MemberRecord self,
-      ConsensusGroupClient.@Nullable Host cluster,
+      RaftAdminClient.@Nullable Host cluster,
       Supplier<CompletionStage<Result<Done>>> refresh,
       Executor heldCalls) {
     this.node = node;
@@ -97,12 +97,12 @@ final class NamedGroups {
         new ReplicaHost(
             node.ports(), node.options().groupsMax(), self, catalogue, this::newReplica);
     router = new GroupRouter(node, ofDefault, this::statusOf, refresh, heldCalls);
-    commands = new GroupCommands(router, this::engine, cluster == null ? null : cluster.peers());
+    commands = new GroupCommands(router, this::services, cluster == null ? null : cluster.peers());
   }
 
-  private HostedReplica newReplica(GroupId group, long since, Incarnation incarnation) {
-    Engine engine = new Engine(node, group, catalogue, incarnation);
-    var _ = engine.group().replica().whenOpen().thenRun(this::wake);
+  private NamedGroupSupervisor newReplica(GroupId group, long since, Incarnation incarnation) {
+    GroupServices services = new GroupServices(node, group, catalogue, incarnation);
+    var _ = services.group().replica().whenOpen().thenRun(this::wake);
     GroupReconciler.Context context =
         new GroupReconciler.Context(
             node.nodeId(),
@@ -111,13 +111,13 @@ final class NamedGroups {
             command -> commands.commit(GroupId.DEFAULT, command),
             node.ports().clock(),
             executor);
-    return new HostedReplica(
-        engine,
+    return new NamedGroupSupervisor(
+        services,
         since,
         context,
         cluster == null
             ? null
-            : new GroupReconciler(context, engine.group(), control(group.number(), engine)));
+            : new GroupReconciler(context, services.group(), control(group.number(), services)));
   }
 
   DirectoryRecord directory() {
@@ -145,31 +145,32 @@ final class NamedGroups {
   }
 
   /** Returns this node's engine of any group, or null. */
-  @Nullable Engine engine(int group) {
+  @Nullable GroupServices services(int group) {
     if (group == GroupId.DEFAULT.number()) {
       return ofDefault;
     }
-    HostedReplica replica = replicas.find(group);
-    return replica == null ? null : replica.engine();
+    NamedGroupSupervisor replica = replicas.find(group);
+    return replica == null ? null : replica.services();
   }
 
   /** Returns this node's engines, that of {@code default} first. */
-  List<Engine> engines() {
-    return Stream.concat(Stream.of(ofDefault), replicas.all().stream().map(HostedReplica::engine))
+  List<GroupServices> groupServices() {
+    return Stream.concat(
+            Stream.of(ofDefault), replicas.all().stream().map(NamedGroupSupervisor::services))
         .toList();
   }
 
   /** Returns a client of any group. Only for nodes of a cluster. */
-  ConsensusGroupClient control(int group) {
-    return control(group, engine(group));
+  RaftAdminClient control(int group) {
+    return control(group, services(group));
   }
 
-  private ConsensusGroupClient control(int group, @Nullable Engine engine) {
-    return new ConsensusGroupClient(
+  private RaftAdminClient control(int group, @Nullable GroupServices services) {
+    return new RaftAdminClient(
         Objects.requireNonNull(cluster),
         group,
-        engine == null ? null : engine.group().replica(),
-        () -> engine != null && engine.isLeading());
+        services == null ? null : services.group().replica(),
+        () -> services != null && services.isLeading());
   }
 
   boolean hasLeader(GroupId group) {
@@ -189,7 +190,7 @@ final class NamedGroups {
    * Who leads a named group. The local replica learns of a new leader before its report arrives.
    */
   GroupStatus statusOf(GroupId group) {
-    HostedReplica local = replicas.find(group.number());
+    NamedGroupSupervisor local = replicas.find(group.number());
     long ownTerm = local == null ? 0 : local.leaderTerm();
     long reported = leaders.getOrDefault(group.number(), node.nodeId());
     if (reported != node.nodeId()
@@ -200,7 +201,7 @@ final class NamedGroups {
       return new GroupStatus.Leading(ownTerm);
     }
     return local != null
-            && local.engine().status() instanceof GroupStatus.Following it
+            && local.services().status() instanceof GroupStatus.Following it
             && it.leaderNodeId() != node.nodeId()
         ? it
         : new GroupStatus.LeaderUnknown();
@@ -287,7 +288,7 @@ final class NamedGroups {
     reports.expire();
     report();
     updateLeaders();
-    replicas.all().forEach(HostedReplica::check);
+    replicas.all().forEach(NamedGroupSupervisor::check);
     waiters.stream()
         .filter(each -> each.condition.getAsBoolean())
         .toList()
@@ -315,8 +316,8 @@ final class NamedGroups {
             .addAllClientsOverShare(node.disk().clientsOverShare())
             .addAllReplicas(
                 replicas.all().stream()
-                    .filter(HostedReplica::isRunning)
-                    .map(HostedReplica::report)
+                    .filter(NamedGroupSupervisor::isRunning)
+                    .map(NamedGroupSupervisor::report)
                     .toList())
             .build();
     long nowNanos = node.ports().clock().monotonicNanos();
@@ -327,7 +328,7 @@ final class NamedGroups {
       return;
     }
     reportedNanos = nowNanos;
-    engines().forEach(this::checkDisks);
+    groupServices().forEach(this::checkDisks);
     Set<Long> others = new TreeSet<>(nodesOf(GroupId.DEFAULT));
     directory().groups().forEach(each -> others.addAll(each.placement().leavingNodes()));
     others.remove(node.nodeId());
@@ -344,9 +345,9 @@ final class NamedGroups {
   }
 
   /** A node that is leaving does not count, so moving a group off a full node helps at once. */
-  private void checkDisks(Engine engine) {
+  private void checkDisks(GroupServices services) {
     List<Long> others =
-        nodesOf(engine.id()).stream()
+        nodesOf(services.id()).stream()
             .filter(each -> each != node.nodeId() && router.hasGroups())
             .toList();
     Map<String, Long> exceededShares = new HashMap<>();
@@ -356,15 +357,15 @@ final class NamedGroups {
           .getClientsOverShareList()
           .forEach(client -> exceededShares.put(client, other));
     }
-    engine.disk().setExceededShares(exceededShares);
-    engine
+    services.disk().setExceededShares(exceededShares);
+    services
         .disk()
         .setFullNode(
             others.stream()
                 .filter(each -> reports.of(each).getDiskFull())
                 .mapToLong(Long::longValue)
                 .findFirst());
-    engine.pauseRedrivesIfFull();
+    services.pauseRedrivesIfFull();
   }
 
   /** Returns the nodes that should have a replica of a group. */

@@ -2,9 +2,9 @@ package dev.vez.engine.node;
 
 import dev.vez.domain.id.GroupId;
 import dev.vez.domain.record.MemberRecord;
-import dev.vez.engine.Engine;
 import dev.vez.engine.EngineOptions;
 import dev.vez.engine.EnginePorts;
+import dev.vez.engine.GroupServices;
 import dev.vez.engine.NodeResources;
 import dev.vez.engine.access.AccessControl;
 import dev.vez.engine.access.AccessOptions;
@@ -21,8 +21,8 @@ import dev.vez.engine.catalogue.MemberView;
 import dev.vez.engine.catalogue.PublishedCatalogue;
 import dev.vez.engine.catalogue.QueueDescriptor;
 import dev.vez.engine.cluster.ClusterNode;
-import dev.vez.engine.cluster.leadership.ConsensusGroupClient;
 import dev.vez.engine.cluster.leadership.LeadershipTransfer;
+import dev.vez.engine.cluster.leadership.RaftAdminClient;
 import dev.vez.engine.cluster.peer.ClusterSetup;
 import dev.vez.engine.cluster.peer.PeerClient;
 import dev.vez.engine.cluster.routing.CatalogueReadIndex;
@@ -33,8 +33,8 @@ import dev.vez.ports.api.ClusterAdmin;
 import dev.vez.ports.api.GroupAdmin;
 import dev.vez.ports.api.Problem;
 import dev.vez.ports.api.UseCases;
-import dev.vez.ports.consensus.ConsensusGroup;
 import dev.vez.ports.consensus.Incarnation;
+import dev.vez.ports.consensus.ReplicatedLog;
 import dev.vez.ports.limit.Client;
 import dev.vez.ports.monitoring.NodeMonitor;
 import dev.vez.ports.peers.PeerService;
@@ -58,10 +58,10 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The broker without transports and libraries. A node has an {@link Engine} for each of its Raft
- * groups, and what they share: access control, routing, cluster membership, the disk reserve, and
- * the threads for scripts and administration. On shutdown, it completes the requests that it has
- * accepted before it closes its stores.
+ * The broker without transports and libraries. A node has {@link GroupServices} for each of its
+ * Raft groups, and what they share: access control, routing, cluster membership, the disk reserve,
+ * and the threads for scripts and administration. On shutdown, it completes the requests that it
+ * has accepted before it closes its stores.
  *
  * <p>It owns no threads. Everything runs on the executors and timers that it is given.
  */
@@ -73,7 +73,7 @@ public final class Node {
   private final EnginePorts ports;
   private final NodeResources resources;
   private final SerialExecutor heldCalls;
-  private final Engine ofDefault;
+  private final GroupServices ofDefault;
   private final PublishedCatalogue catalogue;
   private final NamedGroups groups;
   private final GroupAdminService groupAdmin;
@@ -112,16 +112,16 @@ public final class Node {
             this::onGroupsChanged);
     heldCalls = ports.executors().serial("held");
     ofDefault =
-        new Engine(
+        new GroupServices(
             resources,
             GroupId.DEFAULT,
             null,
             setup == null ? Incarnation.STANDALONE : setup.incarnation());
     catalogue = ofDefault.group().catalogue();
-    ConsensusGroupClient.Host host =
+    RaftAdminClient.Host host =
         setup == null || peers == null
             ? null
-            : new ConsensusGroupClient.Host(
+            : new RaftAdminClient.Host(
                 new PeerClient(
                     peers,
                     catalogue.members(),
@@ -167,15 +167,15 @@ public final class Node {
         ports.clock(),
         ports.timers(),
         ports.executors().serial("disk"),
-        () -> engines().forEach(Engine::pauseRedrivesIfFull),
+        () -> groupServices().forEach(GroupServices::pauseRedrivesIfFull),
         new DiskShares(
             this::messageBytesByClient, ports.clock(), ports.executors().serial("disk-shares")),
         new DiskReclaimer(ports.stores(), this::raftLogs, ports.executors().serial("reclaim")));
   }
 
   private Map<Client, Long> messageBytesByClient() {
-    return engines().stream()
-        .flatMap(engine -> engine.group().catalogue().queues().all().stream())
+    return groupServices().stream()
+        .flatMap(services -> services.group().catalogue().queues().all().stream())
         .collect(
             Collectors.groupingBy(
                 QueueDescriptor::client,
@@ -183,11 +183,11 @@ public final class Node {
                     queue -> ports.stores().messageBytes(queue.group(), queue.id()))));
   }
 
-  private List<ConsensusGroup> raftLogs() {
+  private List<ReplicatedLog> raftLogs() {
     return resources.isStandalone()
         ? List.of()
-        : engines().stream()
-            .flatMap(engine -> Stream.ofNullable(engine.group().replica().consensus()))
+        : groupServices().stream()
+            .flatMap(services -> Stream.ofNullable(services.group().replica().consensus()))
             .toList();
   }
 
@@ -235,18 +235,18 @@ public final class Node {
   }
 
   /** The engine of the group {@code default}. */
-  public Engine defaultEngine() {
+  public GroupServices defaultServices() {
     return ofDefault;
   }
 
   /** The engine of a group; empty if this node has no replica of it. */
-  public Optional<Engine> engine(GroupId group) {
-    return Optional.ofNullable(groups.engine(group.number()));
+  public Optional<GroupServices> services(GroupId group) {
+    return Optional.ofNullable(groups.services(group.number()));
   }
 
   /** All engines, that of {@code default} first. */
-  public List<Engine> engines() {
-    return groups.engines();
+  public List<GroupServices> groupServices() {
+    return groups.groupServices();
   }
 
   /** Finds the group and the node that must execute a call. */
@@ -355,7 +355,7 @@ public final class Node {
 
   /** Whether this node leads a group, and has found that its replicas have diverged. */
   boolean hasFoundDivergence(GroupId group) {
-    HostedReplica replica = groups.replicas().find(group.number());
+    NamedGroupSupervisor replica = groups.replicas().find(group.number());
     return group.isDefault()
         ? cluster != null && cluster.hasFoundDivergence()
         : replica != null && replica.hasFoundDivergence();
@@ -373,8 +373,8 @@ public final class Node {
     }
     long limitMillis = resources.options().drainMillis();
     CompletionStage<Void> all = cluster.transferLeadership(limitMillis);
-    for (HostedReplica replica : groups.replicas().all()) {
-      GroupId group = replica.engine().id();
+    for (NamedGroupSupervisor replica : groups.replicas().all()) {
+      GroupId group = replica.services().id();
       all =
           all.runAfterBoth(
               new LeadershipTransfer(
@@ -469,21 +469,21 @@ public final class Node {
               .map(replica -> replica.useCases(this::wrap));
     }
 
-    private UseCases wrap(Engine engine) {
+    private UseCases wrap(GroupServices services) {
       return new CheckedUseCases(
           shared,
           new CheckedUseCases.Unchecked(
-              engine.id(),
-              engine.group().catalogue().queues(),
-              barrier(engine),
-              () -> awaitRevocations(engine.id()),
-              engine.messaging(),
-              engine.admin(),
-              engine.maintenance(),
-              engine.monitoring(),
-              engine.settings(),
-              engine.config(),
-              engine.checkpoints()));
+              services.id(),
+              services.group().catalogue().queues(),
+              barrier(services),
+              () -> awaitRevocations(services.id()),
+              services.messaging(),
+              services.admin(),
+              services.maintenance(),
+              services.monitoring(),
+              services.settings(),
+              services.config(),
+              services.checkpoints()));
     }
 
     private CompletionStage<Result<Done>> awaitRevocations(GroupId group) {
@@ -496,11 +496,11 @@ public final class Node {
      * A node that can commit in a named group has reached its fence, so {@code default} need not
      * have a leader.
      */
-    private Supplier<CompletionStage<Result<Done>>> barrier(Engine engine) {
-      if (cluster == null || engine.id().isDefault()) {
+    private Supplier<CompletionStage<Result<Done>>> barrier(GroupServices services) {
+      if (cluster == null || services.id().isDefault()) {
         return Node.this::refreshCatalogue;
       }
-      CatalogueReadIndex readIndex = CatalogueReadIndex.ofLeader(engine.group(), ports.timers());
+      CatalogueReadIndex readIndex = CatalogueReadIndex.ofLeader(services.group(), ports.timers());
       return () -> readIndex.refresh().thenApplyAsync(Function.identity(), heldCalls);
     }
   }

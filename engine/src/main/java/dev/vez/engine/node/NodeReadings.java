@@ -1,10 +1,10 @@
 package dev.vez.engine.node;
 
 import dev.vez.domain.id.GroupId;
-import dev.vez.engine.Engine;
+import dev.vez.engine.GroupServices;
 import dev.vez.engine.NodeResources;
 import dev.vez.engine.admin.QueueMonitor;
-import dev.vez.ports.consensus.ConsensusGroup;
+import dev.vez.ports.consensus.ReplicatedLog;
 import dev.vez.ports.consensus.SnapshotCopy;
 import dev.vez.ports.monitoring.NodeMonitor;
 import dev.vez.ports.monitoring.QueueReadings;
@@ -31,48 +31,50 @@ record NodeReadings(Node node, NodeResources resources) implements NodeMonitor {
 
   @Override
   public Optional<ReplicaReading> replica(GroupId group) {
-    return node.engine(group).flatMap(this::replica);
+    return node.services(group).flatMap(this::replica);
   }
 
-  private Optional<ReplicaReading> replica(Engine engine) {
-    ConsensusGroup member = engine.group().replica().consensus();
+  private Optional<ReplicaReading> replica(GroupServices services) {
+    ReplicatedLog member = services.group().replica().consensus();
     if (member == null
         || !(resources.isStandalone() || member.view().nodes().contains(resources.nodeId()))) {
       return Optional.empty();
     }
     return Optional.of(
         new ReplicaReading(
-            engine.isLeading(),
+            services.isLeading(),
             member.view().term(),
-            engine.group().replica().appliedIndex(),
-            node.hasFoundDivergence(engine.id())));
+            services.group().replica().appliedIndex(),
+            node.hasFoundDivergence(services.id())));
   }
 
   @Override
   public boolean hasFailed(GroupId group) {
-    return node.engine(group).filter(engine -> engine.group().replica().hasFailed()).isPresent();
+    return node.services(group)
+        .filter(services -> services.group().replica().hasFailed())
+        .isPresent();
   }
 
   @Override
   public Optional<SnapshotCopy> snapshotCopy(GroupId group) {
-    return node.engine(group).flatMap(engine -> engine.group().replica().snapshotCopy());
+    return node.services(group).flatMap(services -> services.group().replica().snapshotCopy());
   }
 
   @Override
   public CompletionStage<Result<QueueReadings>> queues(GroupId group) {
-    return node.engine(group)
-        .map(engine -> new QueueMonitor(engine.group(), resources.ports().clock()).read())
+    return node.services(group)
+        .map(services -> new QueueMonitor(services.group(), resources.ports().clock()).read())
         .orElseGet(() -> Result.completed(new Rejection.LeaderUnknown()));
   }
 
   @Override
   public OptionalLong latestBackupSeconds() {
-    return node.defaultEngine().group().catalogue().config().latestBackupSeconds();
+    return node.defaultServices().group().catalogue().config().latestBackupSeconds();
   }
 
   @Override
   public boolean hasQueue(String name) {
-    return node.engines().stream()
+    return node.groupServices().stream()
         .anyMatch(each -> each.group().catalogue().queues().find(name) != null);
   }
 }

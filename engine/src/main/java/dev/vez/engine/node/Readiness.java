@@ -94,7 +94,9 @@ final class Readiness {
   private CompletionStage<Boolean> check(GroupId group) {
     Progress known = progress.computeIfAbsent(group.number(), _ -> new Progress(group));
     long leader =
-        switch (group.isDefault() ? groups.engines().getFirst().status() : groups.statusOf(group)) {
+        switch (group.isDefault()
+            ? groups.groupServices().getFirst().status()
+            : groups.statusOf(group)) {
           case GroupStatus.Leading _ -> node.nodeId();
           case GroupStatus.Following(var other) when other != node.nodeId() -> other;
           default -> LeaderDirectory.NOBODY;

@@ -48,7 +48,7 @@ final class ReplicaHost {
 
   /** Creates a replica, without starting it. */
   interface Factory {
-    HostedReplica create(GroupId group, long since, Incarnation incarnation);
+    NamedGroupSupervisor create(GroupId group, long since, Incarnation incarnation);
   }
 
   private final EnginePorts ports;
@@ -57,7 +57,7 @@ final class ReplicaHost {
   private final PublishedCatalogue catalogue;
   private final Factory factory;
   private final SerialExecutor executor;
-  private final Map<Integer, HostedReplica> running = new ConcurrentSkipListMap<>();
+  private final Map<Integer, NamedGroupSupervisor> running = new ConcurrentSkipListMap<>();
   private final CompletableFuture<Void> recovered = new CompletableFuture<>();
   private final AtomicBoolean isScheduled = new AtomicBoolean();
 
@@ -86,12 +86,12 @@ final class ReplicaHost {
   }
 
   /** Returns the replica of a group, or null. */
-  @Nullable HostedReplica find(int group) {
+  @Nullable NamedGroupSupervisor find(int group) {
     return running.get(group);
   }
 
   /** Returns the replicas, ordered by group. A live view. */
-  Collection<HostedReplica> all() {
+  Collection<NamedGroupSupervisor> all() {
     return running.values();
   }
 
@@ -161,8 +161,8 @@ final class ReplicaHost {
    */
   private void checkRecovered() {
     boolean isComplete = true;
-    for (HostedReplica replica : all()) {
-      if (replica.engine().status() instanceof GroupStatus.Failed(var cause)) {
+    for (NamedGroupSupervisor replica : all()) {
+      if (replica.services().status() instanceof GroupStatus.Failed(var cause)) {
         if (Stream.iterate(cause, Objects::nonNull, Throwable::getCause)
             .anyMatch(DamagedStoreException.class::isInstance)) {
           recovered.completeExceptionally(cause);
@@ -215,10 +215,10 @@ final class ReplicaHost {
     if (listed == null || directoryIndex > list.directoryIndex()) {
       save(list.with(assigned, directoryIndex));
     }
-    HostedReplica replica =
+    NamedGroupSupervisor replica =
         factory.create(group.id(), assigned.since(), incarnation(group.placement()));
     running.put(number, replica);
-    var _ = replica.engine().start(); // The status reports a failure.
+    var _ = replica.services().start(); // The status reports a failure.
   }
 
   /** Fails the start of the node. Afterwards, the node keeps serving its other groups. */
@@ -252,16 +252,16 @@ final class ReplicaHost {
       state = directory.abandoned().contains(number) ? State.SETTING_ASIDE : State.DELETING;
       save(list.with(new Replica(number, replica.since(), state), directory.index()));
     }
-    HostedReplica hosted = running.remove(number);
+    NamedGroupSupervisor hosted = running.remove(number);
     if (hosted != null) {
       LOG.info(
           "{}{}",
-          hosted.engine().id().logPrefix(),
+          hosted.services().id().logPrefix(),
           state == State.DELETING
               ? "Deleting the replica on this node"
               : "Deleted by force; keeping its store and log for vez store salvage");
       CompletableFuture<Void> stopped =
-          hosted.engine().stop(new Rejection.LeaderUnknown()).toCompletableFuture();
+          hosted.services().stop(new Rejection.LeaderUnknown()).toCompletableFuture();
       stopping.put(number, stopped);
       var _ = stopped.whenComplete((_, _) -> wake());
     }
@@ -315,7 +315,7 @@ final class ReplicaHost {
                   (number, replica) ->
                       stopping.put(
                           number,
-                          replica.engine().stop(new Rejection.Draining()).toCompletableFuture()));
+                          replica.services().stop(new Rejection.Draining()).toCompletableFuture()));
               return stopping.values().toArray(CompletableFuture<?>[]::new);
             },
             executor)

@@ -1,7 +1,7 @@
 package dev.vez.engine.upgrade;
 
 import dev.vez.engine.cluster.peer.NodeState;
-import dev.vez.engine.delivery.QueueGroup;
+import dev.vez.engine.delivery.QueueRuntime;
 import dev.vez.ports.runtime.Timers;
 import java.util.Map;
 import java.util.Set;
@@ -21,11 +21,11 @@ public final class MachineVersionUpgrader {
 
   private static final long HOLD_CHECK_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-  private final QueueGroup group;
+  private final QueueRuntime group;
   private final BooleanSupplier isLeading;
   private final Timers timers;
 
-  public MachineVersionUpgrader(QueueGroup group, BooleanSupplier isLeading, Timers timers) {
+  public MachineVersionUpgrader(QueueRuntime group, BooleanSupplier isLeading, Timers timers) {
     this.group = group;
     this.isLeading = isLeading;
     this.timers = timers;

@@ -137,7 +137,7 @@ class BoundKeyLimitsTest {
 
     node.scheduler.advanceMillis(180_000);
     assertThat(node.summary(QUEUE).depth()).isZero();
-    assertThat(node.accepted(node.engine().admin().explain(QUEUE, null)).diagnosis().problems())
+    assertThat(node.accepted(node.services().admin().explain(QUEUE, null)).diagnosis().problems())
         .extracting(Problem::kind)
         .doesNotContain(Problem.Kind.SCHEDULE_OVERDUE);
 
@@ -275,10 +275,10 @@ class BoundKeyLimitsTest {
         Settings.of(Setting.PER_LANE_CONCURRENCY, 1).with(Setting.SHARED_LIMITS, List.of("llm"));
     override(Target.ofQueue(QUEUE), limits);
 
-    node.accepted(node.engine().admin().deleteQueue(QUEUE));
+    node.accepted(node.services().admin().deleteQueue(QUEUE));
     node.createQueue(QUEUE);
 
-    assertThat(node.accepted(node.engine().settings().get(Target.ofQueue(QUEUE))).overridden())
+    assertThat(node.accepted(node.services().settings().get(Target.ofQueue(QUEUE))).overridden())
         .isEqualTo(limits);
   }
 
@@ -352,7 +352,7 @@ class BoundKeyLimitsTest {
   }
 
   private Messaging of(String boundTenant) {
-    return new CheckedMessaging(new Producer(boundTenant), node.engine().messaging());
+    return new CheckedMessaging(new Producer(boundTenant), node.services().messaging());
   }
 
   private record Producer(String tenant) implements Caller {

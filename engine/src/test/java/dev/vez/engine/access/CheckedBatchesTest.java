@@ -106,7 +106,7 @@ class CheckedBatchesTest {
   }
 
   private Messaging of(String boundTenant) {
-    return new CheckedMessaging(new UserOfRows(boundTenant), node.engine().messaging());
+    return new CheckedMessaging(new UserOfRows(boundTenant), node.services().messaging());
   }
 
   private record UserOfRows(String tenant) implements Caller {

@@ -354,7 +354,7 @@ class CheckedQueueAdminTest {
     PublishOptions member =
         PublishOptions.NONE.withBatch(new BatchKey("orders", "import", followUp.toString()), 0);
     node.accepted(
-        node.engine()
+        node.services()
             .messaging()
             .publish(
                 TestNode.batch(

@@ -83,7 +83,7 @@ class ClientAccessTest {
     isRequiredByCluster = true;
     ClientAccess access = start(null);
     List<Boolean> told = new ArrayList<>();
-    access.whenInformed(() -> told.add(access.isKeyRequired()));
+    access.whenKeyPolicyKnown(() -> told.add(access.isKeyRequired()));
     scheduler.advanceMillis(10_000);
     assertThat(told).isEmpty();
 

@@ -184,7 +184,7 @@ class ConfigServiceTest {
                 TestNode.OPTIONS.drainMillis(),
                 TestNode.OPTIONS.newestMachineVersion()));
     roomy.start();
-    ConfigAdmin admin = roomy.engine().config();
+    ConfigAdmin admin = roomy.services().config();
     IntStream.rangeClosed(0, ConfigAdmin.ENTRIES_MAX)
         .mapToObj(i -> admin.setConfig("small.%05d".formatted(i), "v"))
         .toList()
@@ -215,7 +215,7 @@ class ConfigServiceTest {
   }
 
   private ConfigAdmin config() {
-    return node.engine().config();
+    return node.services().config();
   }
 
   private CompletableFuture<Result<Done>> set(String key, String value) {

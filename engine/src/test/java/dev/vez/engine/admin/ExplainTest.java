@@ -77,16 +77,16 @@ class ExplainTest {
     assertThat(longestWaits().status().tenants())
         .extracting(TenantStatus::tenant)
         .containsExactly("first", "second");
-    node.accepted(node.engine().admin().deleteQueue(QUEUE));
-    assertThat(node.rejected(node.engine().admin().explainLongestWaits(QUEUE)))
+    node.accepted(node.services().admin().deleteQueue(QUEUE));
+    assertThat(node.rejected(node.services().admin().explainLongestWaits(QUEUE)))
         .isEqualTo(new Rejection.QueueNotFound(QUEUE));
   }
 
   private Explanation explain() {
-    return node.accepted(node.engine().admin().explain(QUEUE, null));
+    return node.accepted(node.services().admin().explain(QUEUE, null));
   }
 
   private Explanation longestWaits() {
-    return node.accepted(node.engine().admin().explainLongestWaits(QUEUE));
+    return node.accepted(node.services().admin().explainLongestWaits(QUEUE));
   }
 }

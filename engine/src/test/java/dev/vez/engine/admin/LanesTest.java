@@ -34,7 +34,7 @@ class LanesTest {
   private static final String TENANT = "default";
 
   private final TestNode node = TestNode.withQueue(QUEUE);
-  private final QueueMaintenance maintenance = node.engine().maintenance();
+  private final QueueMaintenance maintenance = node.services().maintenance();
 
   @Test
   void shouldHoldBackAPausedLaneAcrossACrash() {
@@ -47,7 +47,7 @@ class LanesTest {
     node.scheduler.runReady();
 
     assertThat(sink.bodies()).containsExactly("b1");
-    QueueMaintenance restarted = node.engine().maintenance();
+    QueueMaintenance restarted = node.services().maintenance();
     assertThat(node.accepted(restarted.lanes(QUEUE, TENANT, "", "")).lanes())
         .extracting(LanePage.Status::name, LanePage.Status::reason)
         .containsExactly(tuple("a", WaitReason.LANE_PAUSED), tuple("b", WaitReason.NO_MESSAGES));
@@ -108,7 +108,7 @@ class LanesTest {
             .with(0, Recurrence.every(1_000));
     MessageContent content = MessageContent.of(Map.of(), TestNode.bytes("run")).withLane("reports");
     node.accepted(
-        node.engine()
+        node.services()
             .messaging()
             .publish(PublishInput.of(QUEUE, new PublishInput.Message(content, "", options), 1)));
     RecordingSink sink = node.consume(QUEUE, 1);
@@ -150,7 +150,7 @@ class LanesTest {
 
   private CompletionStage<Result<PublishedMessage>> send(String lane, String body) {
     MessageContent content = MessageContent.of(Map.of(), TestNode.bytes(body)).withLane(lane);
-    return node.engine()
+    return node.services()
         .messaging()
         .publish(PublishInput.of(QUEUE, new PublishInput.Message(content, ""), 1))
         .thenApply(Result::single);

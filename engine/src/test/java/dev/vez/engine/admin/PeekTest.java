@@ -124,7 +124,7 @@ class PeekTest {
 
     PeekedMessages page =
         node.accepted(
-            node.engine().maintenance().peek(new Peek("keys", null, null, "", "", 100, false)));
+            node.services().maintenance().peek(new Peek("keys", null, null, "", "", 100, false)));
 
     assertThat(page.messages()).hasSizeBetween(60, 64);
     assertThat(page.nextPageToken()).isNotEmpty();
@@ -188,7 +188,7 @@ class PeekTest {
     }
     assertThat(
             node.rejected(
-                node.engine()
+                node.services()
                     .maintenance()
                     .peek(new Peek("missing", null, null, "", "", 1, false))))
         .isEqualTo(new Rejection.QueueNotFound("missing"));
@@ -207,7 +207,7 @@ class PeekTest {
 
   private CompletionStage<Result<PeekedMessages>> peek(
       @Nullable MessageState state, String token, int limit, boolean hasBodies) {
-    return node.engine()
+    return node.services()
         .maintenance()
         .peek(new Peek(QUEUE, state, null, "", token, limit, hasBodies));
   }

@@ -197,7 +197,9 @@ class ProblemsTest {
     assertThat(worst().kind()).isEqualTo(Kind.NO_WORKER);
     assertThat(worst().durationMillis()).isBetween(90_000L, 95_000L);
     assertThat(
-            node.accepted(node.engine().admin().explain("a-idle.dlq", null)).diagnosis().problems())
+            node.accepted(node.services().admin().explain("a-idle.dlq", null))
+                .diagnosis()
+                .problems())
         .as("dead letters need no worker")
         .isEmpty();
 
@@ -208,7 +210,7 @@ class ProblemsTest {
     assertThat(overview(0, 0).total()).isEqualTo(4);
     node.scheduler.advanceMillis(2_000);
     assertThat(overview(0, 0).total()).isEqualTo(5);
-    assertThat(node.rejected(node.engine().monitoring().overview(_ -> true, 0, 201)))
+    assertThat(node.rejected(node.services().monitoring().overview(_ -> true, 0, 201)))
         .isInstanceOf(Rejection.InvalidArgument.class);
   }
 
@@ -253,7 +255,7 @@ class ProblemsTest {
     node.consume(QUEUE, 1, worker);
     work(20);
 
-    Diagnosis now = node.accepted(node.engine().admin().explainLongestWaits(QUEUE)).diagnosis();
+    Diagnosis now = node.accepted(node.services().admin().explainLongestWaits(QUEUE)).diagnosis();
     assertThat(now.rates().succeeded()).isCloseTo(10, within(1.0));
     assertThat(now.rates().backlogChange()).isCloseTo(-10, within(2.0));
     assertThat(now.tenantRates().getOrDefault("small", Rates.NONE).succeeded())
@@ -271,7 +273,7 @@ class ProblemsTest {
   @Test
   void shouldNotLoseSightOfALimitedTenantInABusyQueue() {
     set(Target.ofQueue(QUEUE), Setting.SHARED_LIMITS, List.of("api:{tenant}"));
-    node.accepted(node.engine().config().setConfig("throttle.api:slow", "1,1"));
+    node.accepted(node.services().config().setConfig("throttle.api:slow", "1,1"));
     set(Target.ofQueue(QUEUE), Setting.MAX_PER_CONSUMER, 1L);
     publish("slow", 600);
     for (String tenant : List.of("a", "b", "c", "d")) {
@@ -321,7 +323,7 @@ class ProblemsTest {
 
   @Test
   void shouldReportABlockedLaneWhileItsTenantHasOtherWork() {
-    node.accepted(node.engine().maintenance().pause(QUEUE, "acme", "slow", 600_000));
+    node.accepted(node.services().maintenance().pause(QUEUE, "acme", "slow", 600_000));
     MessageContent held =
         MessageContent.of(Map.of(), Bytes.EMPTY).withRequestedTenant("acme").withLane("slow");
     node.accepted(node.publish(QUEUE, new PublishInput.Message(held, ""), 1));
@@ -340,7 +342,7 @@ class ProblemsTest {
 
   @Test
   void shouldAnswerTheOverviewWhileAndAfterTheNodeStops() {
-    Monitoring monitoring = node.engine().monitoring();
+    Monitoring monitoring = node.services().monitoring();
     CompletionStage<Result<Monitoring.Overview>> open = monitoring.overview(_ -> true, 0, 0);
 
     node.stop();
@@ -352,11 +354,11 @@ class ProblemsTest {
 
   @Test
   void shouldNotPredictTheEndOfABacklogInAPausedLane() {
-    node.accepted(node.engine().maintenance().pause(QUEUE, "acme", "slow", 600_000));
+    node.accepted(node.services().maintenance().pause(QUEUE, "acme", "slow", 600_000));
     MessageContent held =
         MessageContent.of(Map.of(), Bytes.EMPTY).withRequestedTenant("acme").withLane("slow");
     node.accepted(
-        node.engine()
+        node.services()
             .messaging()
             .publish(PublishInput.of(QUEUE, new PublishInput.Message(held, ""), 1)));
     publish("acme", 200);
@@ -393,7 +395,7 @@ class ProblemsTest {
     assertThat(health()).isEmpty();
     long seconds = node.process().wallMillis() / 1_000;
     node.accepted(
-        node.engine().config().setConfig("backup.latest", Long.toString(seconds - 3 * 86_400)));
+        node.services().config().setConfig("backup.latest", Long.toString(seconds - 3 * 86_400)));
     node.freeSpace.leave(TestNode.OPTIONS.diskReserveBytes() * 3 / 2);
     node.scheduler.advanceMillis(2_000);
 
@@ -440,7 +442,7 @@ class ProblemsTest {
     Settlement nack =
         new Settlement.Nack(
             new LeasedMessage(job.message().id(), job.lease()), error, WorkReport.NONE, verdict);
-    node.accepted(node.engine().messaging().settle(SettleInput.of(QUEUE, nack)));
+    node.accepted(node.services().messaging().settle(SettleInput.of(QUEUE, nack)));
   }
 
   private void publish(String tenant, int count) {
@@ -448,7 +450,7 @@ class ProblemsTest {
         new PublishInput.Message(
             MessageContent.of(Map.of(), Bytes.EMPTY).withRequestedTenant(tenant), "");
     node.accepted(
-        node.engine()
+        node.services()
             .messaging()
             .publish(new PublishInput(QUEUE, Collections.nCopies(count, message), 1, null)));
   }
@@ -458,11 +460,11 @@ class ProblemsTest {
   }
 
   private Diagnosis explain(@Nullable String tenant) {
-    return node.accepted(node.engine().admin().explain(QUEUE, tenant)).diagnosis();
+    return node.accepted(node.services().admin().explain(QUEUE, tenant)).diagnosis();
   }
 
   private Monitoring.Overview overview(long offset, long limit) {
-    return node.accepted(node.engine().monitoring().overview(_ -> true, offset, limit));
+    return node.accepted(node.services().monitoring().overview(_ -> true, offset, limit));
   }
 
   private Problem worst() {
@@ -470,6 +472,6 @@ class ProblemsTest {
   }
 
   private List<Problem> health() {
-    return node.accepted(node.engine().monitoring().health()).problems();
+    return node.accepted(node.services().monitoring().health()).problems();
   }
 }

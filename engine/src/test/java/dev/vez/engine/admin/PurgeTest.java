@@ -53,7 +53,7 @@ class PurgeTest {
 
   @Test
   void shouldSuggestARedriveInsteadOfARetryUnlessDeadLettersHaveWorkers() {
-    QueueMaintenance maintenance = node.engine().maintenance();
+    QueueMaintenance maintenance = node.services().maintenance();
     var all = new SweepTask.Retry(null, "", null);
 
     assertThat(node.accepted(maintenance.retry(QUEUE, all))).isZero();
@@ -69,7 +69,7 @@ class PurgeTest {
     publish(30);
     RecordingSink sink = node.consume(QUEUE, 2);
     node.scheduler.runReady();
-    QueueMaintenance maintenance = node.engine().maintenance();
+    QueueMaintenance maintenance = node.services().maintenance();
 
     assertThat(node.rejected(maintenance.purge(new Purge(QUEUE, "acme", 0, "", true, null))))
         .isInstanceOf(Rejection.InvalidArgument.class);
@@ -142,7 +142,7 @@ class PurgeTest {
   @Test
   void shouldRejectInvalidRequests() {
     assertThat(node.rejected(purge(null, -1))).isInstanceOf(Rejection.InvalidArgument.class);
-    assertThat(node.rejected(node.engine().maintenance().purge(new Purge("missing", null, 0))))
+    assertThat(node.rejected(node.services().maintenance().purge(new Purge("missing", null, 0))))
         .isEqualTo(new Rejection.QueueNotFound("missing"));
   }
 
@@ -150,8 +150,8 @@ class PurgeTest {
   @Test
   void shouldRejectTenantsThatNoMessageCanHave() {
     String key = "k".repeat(TestNode.OPTIONS.limits().nameBytesMax() + 1);
-    QueueAdmin queues = node.engine().admin();
-    QueueMaintenance maintenance = node.engine().maintenance();
+    QueueAdmin queues = node.services().admin();
+    QueueMaintenance maintenance = node.services().maintenance();
 
     assertThat(
             List.of(
@@ -181,7 +181,7 @@ class PurgeTest {
 
   private CompletableFuture<Result<Long>> purge(
       String queue, @Nullable String key, long olderThanMillis) {
-    return node.engine()
+    return node.services()
         .maintenance()
         .purge(new Purge(queue, key, olderThanMillis))
         .toCompletableFuture();

@@ -44,7 +44,7 @@ class QueueMemoryLimitTest {
     assertThat(node.rejected(create(new NewQueue("b.2", "", "", 0))))
         .isInstanceOf(Rejection.QueueAlreadyExists.class);
 
-    node.accepted(node.engine().admin().deleteQueue("b.1"));
+    node.accepted(node.services().admin().deleteQueue("b.1"));
     node.crashAndRestart();
     assertTooMany(create(new NewQueue("a.3", "", "", 0).restrictedTo("a")));
     node.createQueue("b.3");
@@ -93,7 +93,7 @@ class QueueMemoryLimitTest {
         .isInstanceOfSatisfying(
             Rejection.ResourceExhausted.class,
             it -> assertThat(it.problem()).contains("within half of 32768"));
-    larger.accepted(larger.engine().admin().deleteQueue("q6"));
+    larger.accepted(larger.services().admin().deleteQueue("q6"));
     larger.accepted(larger.change(update.restrictedTo("a")));
   }
 
@@ -104,7 +104,7 @@ class QueueMemoryLimitTest {
   }
 
   private CompletionStage<Result<String>> create(NewQueue queue) {
-    return node.engine().admin().createQueue(queue);
+    return node.services().admin().createQueue(queue);
   }
 
   private CompletionStage<Result<SettingsAdmin.View>> update(String script) {

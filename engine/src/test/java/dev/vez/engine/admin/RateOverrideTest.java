@@ -69,7 +69,7 @@ class RateOverrideTest {
     node.accepted(node.change(SettingsChange.declare(LIMIT, fast(LIMIT))));
 
     assertThat(overrideRate(LIMIT, 0).hidden()).containsExactly(Setting.RATE, Setting.BURST);
-    assertThat(node.accepted(node.engine().config().listConfig("throttle.")))
+    assertThat(node.accepted(node.services().config().listConfig("throttle.")))
         .containsExactly(new ConfigEntry("throttle.llm:tokens", "0,0"));
 
     View reset =
@@ -92,7 +92,7 @@ class RateOverrideTest {
 
   @Test
   void shouldDiscardTheBurstOfFilasConfiguration() {
-    node.accepted(node.engine().config().setConfig("throttle.llm:tokens", "100,200"));
+    node.accepted(node.services().config().setConfig("throttle.llm:tokens", "100,200"));
 
     assertThat(overrideRate(LIMIT, 1).effective().number(Setting.BURST)).isEqualTo(MICROS);
   }

@@ -65,7 +65,7 @@ class ScriptPreviewServiceTest {
     node.published("llm", "a");
 
     assertThat(
-            node.accepted(node.engine().maintenance().previewScript("llm", "old", false))
+            node.accepted(node.services().maintenance().previewScript("llm", "old", false))
                 .previews())
         .extracting(ScriptPreview::present)
         .containsExactly(new EnqueueHookOutput("all", 1, List.of("llm:tokens"), List.of(950)));
@@ -76,7 +76,7 @@ class ScriptPreviewServiceTest {
     publish(2, "a", "x");
 
     List<ScriptPreview> previews =
-        node.accepted(node.engine().maintenance().previewScript(QUEUE, "new", false)).previews();
+        node.accepted(node.services().maintenance().previewScript(QUEUE, "new", false)).previews();
 
     assertThat(previews)
         .extracting(ScriptPreview::present)
@@ -85,7 +85,7 @@ class ScriptPreviewServiceTest {
     assertThat(previews.getLast().next()).isNull();
     assertThat(previews.getLast().error()).isNotEmpty();
     assertThat(tenants()).as("nothing has changed").isEqualTo(Map.of("all", 2));
-    assertThat(node.rejected(node.engine().maintenance().previewScript(QUEUE, "invalid", false)))
+    assertThat(node.rejected(node.services().maintenance().previewScript(QUEUE, "invalid", false)))
         .isInstanceOf(Rejection.InvalidArgument.class);
   }
 
@@ -99,7 +99,7 @@ class ScriptPreviewServiceTest {
     node.published("busy", "z");
 
     ScriptPreview.Sample sample =
-        node.accepted(node.engine().maintenance().previewScript("busy", "old", false));
+        node.accepted(node.services().maintenance().previewScript("busy", "old", false));
 
     assertThat(sample.depth()).isEqualTo(152);
     assertThat(sample.previews())
@@ -120,10 +120,10 @@ class ScriptPreviewServiceTest {
         });
     publish(50, "a");
     CompletableFuture<Result<ScriptPreview.Sample>> preview =
-        node.engine().maintenance().previewScript(QUEUE, "slow", false).toCompletableFuture();
+        node.services().maintenance().previewScript(QUEUE, "slow", false).toCompletableFuture();
     node.scheduler.runUntil(() -> runs.get() > 0);
 
-    node.accepted(node.engine().settings().get(Target.ofQueue(QUEUE)));
+    node.accepted(node.services().settings().get(Target.ofQueue(QUEUE)));
 
     assertThat(preview).isNotDone();
     assertThat(node.accepted(preview).previews()).hasSize(50);
@@ -142,7 +142,9 @@ class ScriptPreviewServiceTest {
     do {
       var page =
           node.accepted(
-              node.engine().maintenance().peek(new Peek(QUEUE, null, null, "", token, 100, false)));
+              node.services()
+                  .maintenance()
+                  .peek(new Peek(QUEUE, null, null, "", token, 100, false)));
       for (PeekedMessage each : page.messages()) {
         tenants.merge(each.tenant(), 1, Integer::sum);
       }

@@ -101,7 +101,7 @@ class SettingsServiceTest {
     assertThat(node.accepted(first).declared()).isEqualTo(tags("a"));
     assertThat(node.accepted(second).declared()).isEqualTo(tags("a"));
 
-    node.accepted(node.engine().admin().deleteQueue(QUEUE));
+    node.accepted(node.services().admin().deleteQueue(QUEUE));
     assertThat(node.store().image().all(RecordKey.Type.SETTINGS)).isEmpty();
   }
 
@@ -111,7 +111,7 @@ class SettingsServiceTest {
     List<Long> depths = new ArrayList<>();
     for (long millis : List.of(0L, 299_000L, 1_001L, 299_000L)) {
       node.scheduler.advanceMillis(millis);
-      node.accepted(node.engine().messaging().publish(TestNode.keyed(QUEUE, "key")));
+      node.accepted(node.services().messaging().publish(TestNode.keyed(QUEUE, "key")));
       depths.add(node.summary(QUEUE).depth());
     }
     node.scheduler.advanceMillis(5_000);
@@ -219,7 +219,7 @@ class SettingsServiceTest {
     node.accepted(declare(limit, Settings.of(Setting.RATE, 500_000)));
     assertThat(config()).containsExactly("throttle.orders/acme=0.5,1");
 
-    node.accepted(node.engine().config().setConfig("throttle.orders/acme", "2.0, 1e1"));
+    node.accepted(node.services().config().setConfig("throttle.orders/acme", "2.0, 1e1"));
     node.accepted(override(limit, Settings.of(Setting.PAUSED, false)));
     node.crashAndRestart();
     assertThat(config()).containsExactly("throttle.orders/acme=2.0, 1e1");
@@ -227,7 +227,7 @@ class SettingsServiceTest {
 
     node.accepted(override(limit, Settings.of(Setting.BURST, 4_000_000)));
     assertThat(config()).containsExactly("throttle.orders/acme=2,4");
-    node.accepted(node.engine().config().setConfig("throttle.orders/acme", ""));
+    node.accepted(node.services().config().setConfig("throttle.orders/acme", ""));
     assertThat(config()).containsExactly("throttle.orders/acme=0.5,1");
     node.accepted(declare(limit, Settings.NONE));
     node.accepted(override(limit, Settings.NONE, Setting.PAUSED));
@@ -258,14 +258,14 @@ class SettingsServiceTest {
     SettingsChange change = SettingsChange.declare(ORDERS, Settings.of(Setting.TTL, 9));
 
     assertThat(
-            node.accepted(node.engine().settings().change(change, true))
+            node.accepted(node.services().settings().change(change, true))
                 .effective()
                 .get(Setting.TTL))
         .isEqualTo(9L);
     assertThat(node.queues()).isEmpty();
     assertThat(
             node.rejected(
-                node.engine()
+                node.services()
                     .settings()
                     .change(SettingsChange.override(ORDERS, Settings.NONE), true)))
         .isEqualTo(new Rejection.QueueNotFound(QUEUE));
@@ -275,7 +275,7 @@ class SettingsServiceTest {
   void shouldChangeNothingIfTheConfigurationIsFull() {
     node.createQueue(QUEUE);
     for (int i = 0; i < 4; i++) {
-      node.accepted(node.engine().config().setConfig("text" + i, "value"));
+      node.accepted(node.services().config().setConfig("text" + i, "value"));
     }
 
     assertThat(
@@ -341,7 +341,7 @@ class SettingsServiceTest {
     node.accepted(declare(Target.ofLimit("llm"), Settings.of(Setting.PAUSED, true)));
     node.createQueue("deleted");
     node.accepted(override(Target.ofQueue("deleted"), Settings.of(Setting.PAUSED, true)));
-    node.accepted(node.engine().admin().deleteQueue("deleted"));
+    node.accepted(node.services().admin().deleteQueue("deleted"));
 
     Page first = list("", "");
     Page second = list("", first.nextPageToken());
@@ -355,7 +355,7 @@ class SettingsServiceTest {
   }
 
   private Page list(String queue, String pageToken) {
-    return node.accepted(node.engine().settings().list(queue, _ -> true, pageToken));
+    return node.accepted(node.services().settings().list(queue, _ -> true, pageToken));
   }
 
   private static List<String> names(Page page) {
@@ -377,13 +377,13 @@ class SettingsServiceTest {
   }
 
   private List<String> config() {
-    return node.accepted(node.engine().config().listConfig("")).stream()
+    return node.accepted(node.services().config().listConfig("")).stream()
         .map(entry -> entry.key() + "=" + entry.value())
         .toList();
   }
 
   private View get(Target target) {
-    return node.accepted(node.engine().settings().get(target));
+    return node.accepted(node.services().settings().get(target));
   }
 
   private CompletionStage<Result<View>> declare(Target target, Settings settings) {

@@ -106,7 +106,7 @@ class SingleMessageTest {
     assertThat(only(QUEUE).message().attempts()).isZero();
 
     Redrive group = new Redrive(DEAD, 0, null, "no user *", 0, false);
-    assertThat(node.accepted(node.engine().admin().redrive(group))).isEqualTo(2);
+    assertThat(node.accepted(node.services().admin().redrive(group))).isEqualTo(2);
     assertThat(only(DEAD).content().headers()).containsEntry("vez-failure", "timeout");
   }
 
@@ -175,7 +175,8 @@ class SingleMessageTest {
 
     assertThat(list(QUEUE)).isEmpty();
     assertThat(
-            node.accepted(node.engine().messaging().lookup(new Lookup(QUEUE, "acme", "import", 0)))
+            node.accepted(
+                    node.services().messaging().lookup(new Lookup(QUEUE, "acme", "import", 0)))
                 .state())
         .isEqualTo(JobStatus.State.CANCELLED);
     node.scheduler.advanceMillis(120_000);
@@ -256,7 +257,7 @@ class SingleMessageTest {
                 .withBatch(null, 60_000));
     BatchKey batch = new BatchKey(QUEUE, "import", followUp.toString());
     publish("billing", PublishOptions.NONE.withBatch(batch, 0));
-    node.accepted(node.engine().messaging().closeBatch("acme", batch, false));
+    node.accepted(node.services().messaging().closeBatch("acme", batch, false));
     return List.of(
         only(QUEUE),
         peek(new Peek(QUEUE, null, "acme", "import", "", 0, false)).messages().getFirst());
@@ -304,7 +305,7 @@ class SingleMessageTest {
             WorkReport.NONE,
             verdict,
             stackTrace);
-    node.accepted(node.engine().messaging().settle(SettleInput.of(QUEUE, nack)));
+    node.accepted(node.services().messaging().settle(SettleInput.of(QUEUE, nack)));
   }
 
   private static String stackTrace(PeekedMessage message) {
@@ -312,7 +313,7 @@ class SingleMessageTest {
   }
 
   private CompletionStage<Result<Done>> change(String queue, String place, Action action) {
-    return node.engine().maintenance().changeMessage(queue, place, action);
+    return node.services().maintenance().changeMessage(queue, place, action);
   }
 
   private void assertInvalid(CompletionStage<Result<Done>> call) {
@@ -336,6 +337,6 @@ class SingleMessageTest {
   }
 
   private PeekedMessages peek(Peek peek) {
-    return node.accepted(node.engine().maintenance().peek(peek));
+    return node.accepted(node.services().maintenance().peek(peek));
   }
 }

@@ -147,7 +147,7 @@ class StuckWorkTest {
     assertThat(explain("acme").problems()).extracting(Problem::lane).containsExactly(lane);
     assertThat(explain("acme").lastStarts()).isEmpty();
 
-    node.accepted(node.engine().maintenance().pause(QUEUE, "acme", lane, DAY));
+    node.accepted(node.services().maintenance().pause(QUEUE, "acme", lane, DAY));
     assertThat(kindsAfter(0)).as("paused on purpose").doesNotContain(Kind.BLOCKED);
   }
 
@@ -208,7 +208,7 @@ class StuckWorkTest {
     assertThat(reading(QUEUE).isDeadLetterQueue()).isFalse();
     assertThat(kindsAfter(0)).doesNotContain(Kind.NO_DEAD_LETTER_QUEUE);
 
-    node.accepted(node.engine().admin().deleteQueue("jobs-dlq"));
+    node.accepted(node.services().admin().deleteQueue("jobs-dlq"));
     assertThat(kindsAfter(0)).contains(Kind.NO_DEAD_LETTER_QUEUE);
   }
 
@@ -216,7 +216,7 @@ class StuckWorkTest {
   private @Nullable String after(long millis) {
     node.scheduler.advanceMillis(millis);
     Problem worst =
-        node.accepted(node.engine().monitoring().overview(_ -> true, 0, 1))
+        node.accepted(node.services().monitoring().overview(_ -> true, 0, 1))
             .rows()
             .getFirst()
             .problem();
@@ -229,12 +229,12 @@ class StuckWorkTest {
   }
 
   private Diagnosis explain(@Nullable String tenant) {
-    return node.accepted(node.engine().admin().explain(QUEUE, tenant)).diagnosis();
+    return node.accepted(node.services().admin().explain(QUEUE, tenant)).diagnosis();
   }
 
   private QueueReading reading(String queue) {
     return node
-        .accepted(new QueueMonitor(node.engine().group(), node.process()).read())
+        .accepted(new QueueMonitor(node.services().group(), node.process()).read())
         .queues()
         .stream()
         .filter(each -> each.name().equals(queue))
@@ -274,7 +274,7 @@ class StuckWorkTest {
             "error",
             WorkReport.NONE,
             new Verdict.RetryAfter(delayMillis));
-    node.accepted(node.engine().messaging().settle(SettleInput.of(QUEUE, nack)));
+    node.accepted(node.services().messaging().settle(SettleInput.of(QUEUE, nack)));
   }
 
   private BatchKey open(String key, @Nullable BatchKey outer) {

@@ -171,8 +171,8 @@ class DiskReserveTest {
     node.accepted(node.nack("orders", second.message().id(), LeaseId.NONE, "not today"));
     node.scheduler.runReady();
     assertThat(sink.bodies()).containsExactly("acked", "nacked", "waiting", "nacked");
-    node.accepted(node.engine().config().setConfig("k", "v"));
-    node.accepted(node.engine().admin().deleteQueue("orders"));
+    node.accepted(node.services().config().setConfig("k", "v"));
+    node.accepted(node.services().admin().deleteQueue("orders"));
   }
 
   @Test
@@ -181,12 +181,12 @@ class DiskReserveTest {
     node.freeSpace.leave(0);
     node.scheduler.advanceMillis(1_000);
 
-    assertThat(node.rejected(node.engine().admin().redrive(all)))
+    assertThat(node.rejected(node.services().admin().redrive(all)))
         .isInstanceOf(Rejection.ResourceExhausted.class);
 
     node.freeSpace.leave(2_000);
     node.scheduler.advanceMillis(1_000);
-    assertThat(node.accepted(node.engine().admin().redrive(all))).isZero();
+    assertThat(node.accepted(node.services().admin().redrive(all))).isZero();
   }
 
   @Test
@@ -254,7 +254,7 @@ class DiskReserveTest {
     for (int i = 0; i < deadLetters; i++) {
       MessageId _ = node.published("orders.dlq", "m" + i);
     }
-    return node.engine()
+    return node.services()
         .admin()
         .redrive(new Redrive("orders.dlq", 0, null, null, 10, false))
         .toCompletableFuture();

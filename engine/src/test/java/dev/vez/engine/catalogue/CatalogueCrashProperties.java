@@ -100,9 +100,9 @@ class CatalogueCrashProperties {
       answered.remove(name);
       if (upTo(3) > 0) {
         NewQueue queue = new NewQueue(name, "", "", nextTimeoutMillis++);
-        creations.put(name, node.engine().admin().createQueue(queue).toCompletableFuture());
+        creations.put(name, node.services().admin().createQueue(queue).toCompletableFuture());
       } else {
-        deletions.put(name, node.engine().admin().deleteQueue(name).toCompletableFuture());
+        deletions.put(name, node.services().admin().deleteQueue(name).toCompletableFuture());
       }
     }
 

@@ -167,7 +167,7 @@ class CatalogueTest {
     CompletionStage<Result<String>> created = create(node, "orders");
 
     assertThat(node.rejected(created)).isInstanceOf(Rejection.OutcomeUnknown.class);
-    assertThat(node.engine().status()).isInstanceOf(GroupStatus.Failed.class);
+    assertThat(node.services().status()).isInstanceOf(GroupStatus.Failed.class);
   }
 
   @Test
@@ -195,7 +195,7 @@ class CatalogueTest {
   @Test
   void shouldUseTheVisibilityTimeoutThatWasAskedFor() {
     TestNode node = TestNode.started();
-    node.accepted(node.engine().admin().createQueue(new NewQueue("q", "", "", 1_000)));
+    node.accepted(node.services().admin().createQueue(new NewQueue("q", "", "", 1_000)));
     RecordingSink sink = node.consume("q", 5);
     node.published("q", "m");
 
@@ -221,11 +221,11 @@ class CatalogueTest {
   }
 
   private static CompletionStage<Result<String>> create(TestNode node, String name) {
-    return node.engine().admin().createQueue(new NewQueue(name, "", "", 0));
+    return node.services().admin().createQueue(new NewQueue(name, "", "", 0));
   }
 
   private static CompletionStage<Result<Done>> delete(TestNode node, String name) {
-    return node.engine().admin().deleteQueue(name);
+    return node.services().admin().deleteQueue(name);
   }
 
   private static List<String> names(TestNode node) {
@@ -233,7 +233,7 @@ class CatalogueTest {
   }
 
   private static String invalidField(TestNode node, NewQueue queue) {
-    return switch (node.rejected(node.engine().admin().createQueue(queue))) {
+    return switch (node.rejected(node.services().admin().createQueue(queue))) {
       case Rejection.InvalidArgument(var field, var problem) -> field;
       case Rejection other -> throw new AssertionError("Expected a bad argument, got " + other);
     };

@@ -120,7 +120,7 @@ class ClusterMonitorTest {
 
   private List<String> problemsAt(long node) {
     cluster.scheduler.advanceMillis(3_000);
-    return cluster.accepted(cluster.engine(node).monitoring().health()).problems().stream()
+    return cluster.accepted(cluster.services(node).monitoring().health()).problems().stream()
         .map(Problem::summary)
         .toList();
   }

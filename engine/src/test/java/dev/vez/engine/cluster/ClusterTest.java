@@ -150,7 +150,8 @@ class ClusterTest {
     long deposed = cluster.leader();
     long next = deposed % 3 + 1;
     cluster.logs.usurp(next);
-    cluster.scheduler.runUntil(() -> cluster.engine(next).status() instanceof GroupStatus.Leading);
+    cluster.scheduler.runUntil(
+        () -> cluster.services(next).status() instanceof GroupStatus.Leading);
     cluster.createQueue(next, "orders");
 
     CompletableFuture<Result<MessageId>> sent = cluster.publish(deposed, "orders", "a");
@@ -294,7 +295,7 @@ class ClusterTest {
     assertThat(declarations)
         .allSatisfy(call -> assertThat(cluster.accepted(call).overridden()).isEqualTo(lower));
     RecordingSink sink = new RecordingSink().handingOver();
-    cluster.accepted(sink.consume(cluster.engine(next).messaging(), "orders", 64));
+    cluster.accepted(sink.consume(cluster.services(next).messaging(), "orders", 64));
     for (int i = 0; i < 3; i++) {
       MessageId _ = cluster.accepted(cluster.publish(1, "orders", "m" + i));
     }
@@ -319,7 +320,7 @@ class ClusterTest {
         SettingsChange.override(Target.ofQueue("orders"), Settings.of(Setting.MAX_PER_CONSUMER, 2));
     cluster.accepted(cluster.settings(other).change(limit, false));
     cluster.scheduler.runReady();
-    cluster.accepted(sink.consume(cluster.engine(leader).messaging(), "orders", 64));
+    cluster.accepted(sink.consume(cluster.services(leader).messaging(), "orders", 64));
     for (int i = 0; i < 10; i++) {
       MessageId _ = cluster.accepted(cluster.publish(1, "orders", "m" + i));
     }
@@ -334,7 +335,7 @@ class ClusterTest {
     cluster.lead(other);
     cluster.scheduler.runReady();
     RecordingSink next = new RecordingSink().handingOver();
-    cluster.accepted(next.consume(cluster.engine(other).messaging(), "orders", 64));
+    cluster.accepted(next.consume(cluster.services(other).messaging(), "orders", 64));
     cluster.scheduler.runReady();
     assertThat(next.bodies()).containsExactly("m3", "m4");
   }
@@ -373,15 +374,15 @@ class ClusterTest {
 
   @Test
   void shouldSayThatItCannotServeWhileAGroupHasNoLeader() {
-    assertThat(cluster.engine(2).isServing()).isTrue();
+    assertThat(cluster.services(2).isServing()).isTrue();
 
     cluster.lead(0);
     cluster.scheduler.advanceMillis(10);
-    assertThat(cluster.engine(2).isServing()).isFalse();
+    assertThat(cluster.services(2).isServing()).isFalse();
 
     cluster.lead(1);
     cluster.scheduler.advanceMillis(10);
-    assertThat(cluster.engine(2).isServing()).isTrue();
+    assertThat(cluster.services(2).isServing()).isTrue();
   }
 
   @Test
@@ -401,7 +402,7 @@ class ClusterTest {
   void shouldAcceptNoFurtherRequestOfAStreamAfterALeaderChange() {
     cluster.createQueue(1, "orders");
     long leader = cluster.leader();
-    Messaging messaging = cluster.engine(leader).messaging();
+    Messaging messaging = cluster.services(leader).messaging();
     PublishSequence stream = new PublishSequence();
     cluster.accepted(messaging.publish(batch(stream)));
 
@@ -411,7 +412,7 @@ class ClusterTest {
         .isInstanceOf(Rejection.NotLeader.class);
     cluster.lead(leader);
     cluster.scheduler.runUntil(
-        () -> cluster.engine(leader).status() instanceof GroupStatus.Leading);
+        () -> cluster.services(leader).status() instanceof GroupStatus.Leading);
 
     assertThat(cluster.rejected(messaging.publish(batch(stream))))
         .isInstanceOf(Rejection.NotLeader.class);
@@ -434,7 +435,8 @@ class ClusterTest {
     cluster.scheduler.runReady();
 
     cluster.lead(next);
-    cluster.scheduler.runUntil(() -> cluster.engine(next).status() instanceof GroupStatus.Leading);
+    cluster.scheduler.runUntil(
+        () -> cluster.services(next).status() instanceof GroupStatus.Leading);
     Delivery held = sink.deliveries().getFirst();
     assertThat(stats(leader, "orders").leased()).isEqualTo(1);
     assertThat(cluster.accepted(cluster.ack(leader, held, held.lease())))
@@ -580,7 +582,7 @@ class ClusterTest {
     cluster.accepted(cluster.publish(other, "orders", "a"));
     assertThat(cluster.rejected(cluster.clusterAdmin(other).removeNode(removed)))
         .isInstanceOf(Rejection.InvalidArgument.class);
-    assertThat(cluster.engine(removed).isServing()).isFalse();
+    assertThat(cluster.services(removed).isServing()).isFalse();
   }
 
   /** Otherwise no node could join or leave any more. */
@@ -683,7 +685,7 @@ class ClusterTest {
   @Test
   void shouldTakeCallsAtALearner() {
     cluster.addLearner(4);
-    cluster.scheduler.runUntil(() -> cluster.engine(4).isServing());
+    cluster.scheduler.runUntil(() -> cluster.services(4).isServing());
 
     cluster.createQueue(4, "orders");
     cluster.accepted(cluster.publish(4, "orders", "a"));

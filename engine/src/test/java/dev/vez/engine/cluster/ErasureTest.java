@@ -30,7 +30,7 @@ class ErasureTest {
     long before = count(1, "customer");
     long entries = cluster.logs.entries();
 
-    var first = cluster.engine(1).maintenance().eraseTenant("customer").toCompletableFuture();
+    var first = cluster.services(1).maintenance().eraseTenant("customer").toCompletableFuture();
     cluster.scheduler.runUntil(() -> cluster.logs.entries() >= entries + 2);
     cluster.scheduler.runUntil(() -> count(1, "customer") < before - 100);
     assertThat(count(1, "customer")).isGreaterThan(before / 2);
@@ -45,7 +45,8 @@ class ErasureTest {
       assertThat(count(node, "customer")).isZero();
       assertThat(count(node, "other")).isEqualTo(others);
     }
-    TenantErased again = cluster.accepted(cluster.engine(2).maintenance().eraseTenant("customer"));
+    TenantErased again =
+        cluster.accepted(cluster.services(2).maintenance().eraseTenant("customer"));
     assertThat(again.isComplete()).isTrue();
     assertThat(again.messages()).isZero();
   }

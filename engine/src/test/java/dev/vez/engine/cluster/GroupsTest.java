@@ -13,7 +13,7 @@ import dev.vez.domain.config.Target;
 import dev.vez.domain.id.GroupId;
 import dev.vez.domain.record.NamedGroup;
 import dev.vez.domain.record.Placement;
-import dev.vez.engine.Engine;
+import dev.vez.engine.GroupServices;
 import dev.vez.engine.access.AccessOptions;
 import dev.vez.engine.access.ClientAccess;
 import dev.vez.engine.access.TokenHash;
@@ -82,7 +82,7 @@ class GroupsTest {
     assertThat(cluster.rejected(cluster.publish(5, QUEUE, "m")))
         .isEqualTo(new Rejection.GroupUnavailable("billing"));
     cluster.accepted(cluster.publish(5, "orders", "m"));
-    assertThat(cluster.accepted(cluster.engine(5).monitoring().health()).problems())
+    assertThat(cluster.accepted(cluster.services(5).monitoring().health()).problems())
         .extracting(Problem::summary)
         .containsExactly("Group billing has no leader");
   }
@@ -94,7 +94,7 @@ class GroupsTest {
     cluster.accepted(cluster.publish(3, QUEUE, "m"));
     assertThat(cluster.node(3).isServing()).isTrue();
     assertThat(cluster.node(3).monitor().hasFailed(BILLING)).isTrue();
-    assertThat(cluster.accepted(cluster.engine(5).monitoring().health()).problems())
+    assertThat(cluster.accepted(cluster.services(5).monitoring().health()).problems())
         .extracting(Problem::summary)
         .containsExactly("Group billing: The replica on node 3 has failed; see the node's log");
   }
@@ -107,7 +107,7 @@ class GroupsTest {
     assertThat(cluster.node(3).isServing()).isFalse();
     assertThat(cluster.node(4).isServing()).isTrue();
     cluster.accepted(cluster.publish(4, QUEUE, "m"));
-    assertThat(cluster.accepted(cluster.engine(5).monitoring().health()).problems())
+    assertThat(cluster.accepted(cluster.services(5).monitoring().health()).problems())
         .extracting(Problem::summary)
         .contains("The replica on node 4 has failed; see the node's log");
   }
@@ -119,7 +119,7 @@ class GroupsTest {
     cluster.logs.group(2).lead(0);
     cluster.scheduler.advanceMillis(100);
 
-    assertThat(cluster.accepted(cluster.engine(5).monitoring().health()).problems())
+    assertThat(cluster.accepted(cluster.services(5).monitoring().health()).problems())
         .singleElement()
         .asString()
         .doesNotContain("secret");
@@ -200,8 +200,8 @@ class GroupsTest {
     cluster.accepted(cluster.config(5).setConfig("idempotency.window_ms", "5000"));
 
     int all = GroupSettings.DEFAULT.leasesPerGroupMax();
-    assertThat(settingsOf(cluster.engine(1)).leasesPerGroupMax()).isEqualTo(all / 2);
-    assertThat(settingsOf(cluster.node(2).engine(BILLING).orElseThrow()))
+    assertThat(settingsOf(cluster.services(1)).leasesPerGroupMax()).isEqualTo(all / 2);
+    assertThat(settingsOf(cluster.node(2).services(BILLING).orElseThrow()))
         .isEqualTo(
             GroupSettings.DEFAULT
                 .withLeasesPerGroupMax(all / 12)
@@ -215,7 +215,7 @@ class GroupsTest {
 
     log.lead(3);
     cluster.scheduler.advanceMillis(500);
-    assertThat(cluster.node(3).engine(BILLING).orElseThrow().isLeading()).isFalse();
+    assertThat(cluster.node(3).services(BILLING).orElseThrow().isLeading()).isFalse();
     cluster.accepted(cluster.publish(5, QUEUE, "m"));
     assertThat(log.leader()).isNotEqualTo(3);
   }
@@ -401,7 +401,7 @@ class GroupsTest {
     cluster.logs.holdBack(0);
 
     assertThat(cluster.rejected(left)).asString().contains("no majority");
-    assertThat(cluster.engine(1).group().catalogue().members().find(5)).isNotNull();
+    assertThat(cluster.services(1).group().catalogue().members().find(5)).isNotNull();
   }
 
   @Test
@@ -466,7 +466,7 @@ class GroupsTest {
     cluster.scheduler.advanceMillis(2_000);
 
     assertThat(nodesWithStore()).isEmpty();
-    assertThat(cluster.engine(1).group().catalogue().queues().find(QUEUE)).isNotNull();
+    assertThat(cluster.services(1).group().catalogue().queues().find(QUEUE)).isNotNull();
   }
 
   @Test
@@ -548,7 +548,7 @@ class GroupsTest {
   }
 
   private void failReplica(long node, GroupId group, RuntimeException cause) {
-    cluster.node(node).engine(group).orElseThrow().group().replica().fail(cause);
+    cluster.node(node).services(group).orElseThrow().group().replica().fail(cause);
     cluster.scheduler.advanceMillis(2_000);
   }
 
@@ -565,7 +565,7 @@ class GroupsTest {
         .toList();
   }
 
-  private GroupSettings settingsOf(Engine leader) {
+  private GroupSettings settingsOf(GroupServices leader) {
     return cluster.accepted(
         leader.group().<GroupSettings>ask(queries -> queries.settings().orElseThrow()));
   }

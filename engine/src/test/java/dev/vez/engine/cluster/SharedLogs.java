@@ -2,13 +2,13 @@ package dev.vez.engine.cluster;
 
 import dev.vez.domain.message.Bytes;
 import dev.vez.ports.consensus.ChangeResult;
-import dev.vez.ports.consensus.ConsensusGroup;
-import dev.vez.ports.consensus.ConsensusGroupFactory;
 import dev.vez.ports.consensus.ConsensusListener;
 import dev.vez.ports.consensus.GroupMember;
 import dev.vez.ports.consensus.GroupView;
 import dev.vez.ports.consensus.MembershipChange;
 import dev.vez.ports.consensus.ProposalResult;
+import dev.vez.ports.consensus.ReplicatedLog;
+import dev.vez.ports.consensus.ReplicatedLogFactory;
 import dev.vez.ports.consensus.SnapshotCopy;
 import java.util.ArrayList;
 import java.util.List;
@@ -37,7 +37,7 @@ final class SharedLogs {
     return number == 0 ? this : named.computeIfAbsent(number, _ -> new SharedLogs());
   }
 
-  ConsensusGroupFactory of(long nodeId) {
+  ReplicatedLogFactory of(long nodeId) {
     return (number, _, incarnation) ->
         new Member(group(number).log, nodeId, incarnation.founders());
   }
@@ -174,7 +174,7 @@ final class SharedLogs {
     }
   }
 
-  private static final class Member implements ConsensusGroup {
+  private static final class Member implements ReplicatedLog {
 
     private final Log log;
     private final long nodeId;

@@ -8,9 +8,9 @@ import dev.vez.domain.id.MessageId;
 import dev.vez.domain.message.LeasedMessage;
 import dev.vez.domain.record.MemberRecord;
 import dev.vez.domain.statemachine.MachineVersion;
-import dev.vez.engine.Engine;
 import dev.vez.engine.EngineOptions;
 import dev.vez.engine.EnginePorts;
+import dev.vez.engine.GroupServices;
 import dev.vez.engine.RecordingSink;
 import dev.vez.engine.RecordingTelemetry;
 import dev.vez.engine.TestNode;
@@ -245,8 +245,8 @@ final class TestCluster {
     return Objects.requireNonNull(disks.get(node));
   }
 
-  Engine engine(long node) {
-    return node(node).defaultEngine();
+  GroupServices services(long node) {
+    return node(node).defaultServices();
   }
 
   /** Administration of groups at the leader. */
@@ -264,7 +264,7 @@ final class TestCluster {
 
   /** Sending and settling at a node, which relays the calls to the leader. */
   Messaging messaging(long node) {
-    return relayed(Messaging.class, node, Engine::messaging);
+    return relayed(Messaging.class, node, GroupServices::messaging);
   }
 
   /** Administration of the cluster at a node, which relays the calls to the leader. */
@@ -279,25 +279,25 @@ final class TestCluster {
 
   /** Administration at a node, which relays the calls to the leader. */
   QueueAdmin admin(long node) {
-    return relayed(QueueAdmin.class, node, Engine::admin);
+    return relayed(QueueAdmin.class, node, GroupServices::admin);
   }
 
   /** Configuration at a node, which relays the calls to the leader. */
   ConfigAdmin config(long node) {
-    return relayed(ConfigAdmin.class, node, Engine::config);
+    return relayed(ConfigAdmin.class, node, GroupServices::config);
   }
 
   /** Returns the settings as a client of this node sees them. */
   SettingsAdmin settings(long node) {
-    return relayed(SettingsAdmin.class, node, Engine::settings);
+    return relayed(SettingsAdmin.class, node, GroupServices::settings);
   }
 
-  private <S> S relayed(Class<S> type, long node, Function<Engine, S> service) {
+  private <S> S relayed(Class<S> type, long node, Function<GroupServices, S> service) {
     return calls.relayed(
         type,
         node(node),
         network.peersOf(node, address(node)),
-        (at, group) -> service.apply(at.engine(group).orElseThrow()),
+        (at, group) -> service.apply(at.services(group).orElseThrow()),
         (_, arguments) -> arguments == null ? Route.DEFAULT : routeOf(type, arguments[0]));
   }
 
@@ -338,7 +338,7 @@ final class TestCluster {
     accepted(
         sink.consume(
             node(node)
-                .engine(Objects.requireNonNull(node(node).router().groupOf(Route.ofQueue(queue))))
+                .services(Objects.requireNonNull(node(node).router().groupOf(Route.ofQueue(queue))))
                 .orElseThrow()
                 .messaging(),
             queue,

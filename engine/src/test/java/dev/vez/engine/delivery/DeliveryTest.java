@@ -125,7 +125,7 @@ class DeliveryTest {
     sink.close();
     sink.close();
     publishMany(2);
-    node.accepted(node.engine().admin().deleteQueue("orders"));
+    node.accepted(node.services().admin().deleteQueue("orders"));
     node.scheduler.runReady();
 
     assertThat(sink.deliveries()).isEmpty();
@@ -192,7 +192,7 @@ class DeliveryTest {
     node.process().resume(SYNC);
     node.scheduler.runReady();
 
-    assertThat(node.engine().status() instanceof GroupStatus.Failed).isEqualTo(isReadLater);
+    assertThat(node.services().status() instanceof GroupStatus.Failed).isEqualTo(isReadLater);
   }
 
   @Test
@@ -208,7 +208,7 @@ class DeliveryTest {
     node.scheduler.runReady();
 
     assertThat(sink.bodies()).containsExactly(2 + large, 3 + large);
-    assertThat(node.engine().status()).isInstanceOf(GroupStatus.Leading.class);
+    assertThat(node.services().status()).isInstanceOf(GroupStatus.Leading.class);
   }
 
   @Test
@@ -221,7 +221,7 @@ class DeliveryTest {
 
     assertThat(sink.deliveries()).isEmpty();
     assertThat(sink.end()).isEqualTo(new Rejection.LeaderUnknown());
-    assertThat(node.engine().status())
+    assertThat(node.services().status())
         .isInstanceOfSatisfying(
             GroupStatus.Failed.class,
             it -> assertThat(it.cause()).hasMessageContaining(id.toString()));
@@ -239,7 +239,7 @@ class DeliveryTest {
     node.process().resume(DELIVERY);
     node.scheduler.runReady();
 
-    assertThat(node.engine().status()).isInstanceOf(GroupStatus.Failed.class);
+    assertThat(node.services().status()).isInstanceOf(GroupStatus.Failed.class);
     assertThat(sink.end()).isEqualTo(new Rejection.LeaderUnknown());
   }
 
@@ -256,14 +256,14 @@ class DeliveryTest {
     assertThat(node.rejected(consuming)).isEqualTo(new Rejection.LeaderUnknown());
     assertThat(node.await(publishing)).isInstanceOf(Result.Rejected.class);
     assertThat(node.rejected(node.ack("orders", before))).isInstanceOf(Rejection.NodeFailed.class);
-    assertThat(node.engine().status()).isInstanceOf(GroupStatus.Failed.class);
+    assertThat(node.services().status()).isInstanceOf(GroupStatus.Failed.class);
   }
 
   @Test
   void shouldEndAStreamWhoseQueueIsDeleted() {
     RecordingSink sink = node.consume("orders", 2);
 
-    node.accepted(node.engine().admin().deleteQueue("orders"));
+    node.accepted(node.services().admin().deleteQueue("orders"));
     node.scheduler.runReady();
 
     assertThat(sink.end()).isEqualTo(new Rejection.QueueNotFound("orders"));
@@ -273,7 +273,7 @@ class DeliveryTest {
   void shouldEndAStreamWhoseQueueIsDeletedWithItsParent() {
     RecordingSink sink = node.consume("orders.dlq", 2);
 
-    node.accepted(node.engine().admin().deleteQueue("orders"));
+    node.accepted(node.services().admin().deleteQueue("orders"));
     node.scheduler.runReady();
 
     assertThat(sink.end()).isEqualTo(new Rejection.QueueNotFound("orders.dlq"));
@@ -281,7 +281,7 @@ class DeliveryTest {
 
   @Test
   void shouldDetachAConsumerWhoseTransportThrows() {
-    node.engine()
+    node.services()
         .messaging()
         .subscribe(
             new SubscribeRequest("orders", 2, 0, SubscribeRequest.AtEnd.KEEP),
@@ -301,7 +301,7 @@ class DeliveryTest {
     node.scheduler.runReady();
 
     assertThat(next.bodies()).containsExactly("m0", "m1");
-    assertThat(node.engine().status()).isInstanceOf(GroupStatus.Leading.class);
+    assertThat(node.services().status()).isInstanceOf(GroupStatus.Leading.class);
   }
 
   @Test

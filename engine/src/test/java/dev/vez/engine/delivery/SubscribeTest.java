@@ -7,7 +7,7 @@ import dev.vez.domain.message.Bytes;
 import dev.vez.domain.message.LeasedMessage;
 import dev.vez.domain.statemachine.Proposal;
 import dev.vez.engine.RecordingSink;
-import dev.vez.engine.SizeLimitedConsensusGroup;
+import dev.vez.engine.SizeLimitedReplicatedLog;
 import dev.vez.engine.TestNode;
 import dev.vez.ports.api.PublishInput;
 import dev.vez.ports.api.PublishSequence;
@@ -196,7 +196,7 @@ class SubscribeTest {
   void shouldGrantLessCreditAheadForLargeMessages(PublishInput.Message large) {
     for (int i = 0; i < 60; i++) {
       node.accepted(
-          node.engine()
+          node.services()
               .messaging()
               .publish(new PublishInput("orders", List.of(large), 1, new PublishSequence())));
     }
@@ -350,11 +350,11 @@ class SubscribeTest {
 
   @Test
   void shouldNotReturnTheMessagesOfManyConsumersInOneEntry() {
-    List<SizeLimitedConsensusGroup> logs = new ArrayList<>();
+    List<SizeLimitedReplicatedLog> logs = new ArrayList<>();
     TestNode limited = new TestNode();
     limited.useConsensus(
         (group, applied, members) -> {
-          logs.add(new SizeLimitedConsensusGroup(applied, 1 << 20));
+          logs.add(new SizeLimitedReplicatedLog(applied, 1 << 20));
           return logs.getLast();
         });
     limited.start();
@@ -399,7 +399,7 @@ class SubscribeTest {
     assertThat(node.summary("orders").leased()).isEqualTo(4);
     assertThat(
             node.accepted(
-                node.engine()
+                node.services()
                     .messaging()
                     .settle(
                         new SettleInput("orders", List.of(new Settlement.Ack(leased(0))), false))))
@@ -427,7 +427,7 @@ class SubscribeTest {
     Subscription subscription = subscribe(4, 0, AtEnd.RELEASE);
     node.scheduler.runReady();
 
-    node.accepted(node.engine().admin().deleteQueue("orders"));
+    node.accepted(node.services().admin().deleteQueue("orders"));
     node.scheduler.runReady();
 
     assertThat(sink.end()).isEqualTo(new Rejection.QueueNotFound("orders"));
@@ -447,14 +447,14 @@ class SubscribeTest {
           .isEqualTo(new Rejection.QueueNotFound(none));
       assertThat(
               node.rejected(
-                  node.engine().messaging().settle(new SettleInput(none, List.of(), true))))
+                  node.services().messaging().settle(new SettleInput(none, List.of(), true))))
           .isEqualTo(new Rejection.QueueNotFound(none));
     }
     assertThat(rejected(new SubscribeRequest("", 1, 0, AtEnd.KEEP)))
         .isInstanceOf(Rejection.InvalidArgument.class);
     assertThat(
             node.accepted(
-                node.engine().messaging().settle(new SettleInput("orders", List.of(), true))))
+                node.services().messaging().settle(new SettleInput("orders", List.of(), true))))
         .isEmpty();
   }
 
@@ -485,7 +485,7 @@ class SubscribeTest {
     // The consumer is detached and the queue deleted before the session learns of either.
     node.process().pause("group-sync");
     subscription.close();
-    var deleted = node.engine().admin().deleteQueue("orders");
+    var deleted = node.services().admin().deleteQueue("orders");
     node.scheduler.runReady();
     node.process().resume("group-sync");
     node.accepted(deleted);
@@ -497,7 +497,7 @@ class SubscribeTest {
   }
 
   private Rejection rejected(SubscribeRequest request) {
-    return node.rejected(node.engine().messaging().subscribe(request, sink));
+    return node.rejected(node.services().messaging().subscribe(request, sink));
   }
 
   private void publishMany(int count) {

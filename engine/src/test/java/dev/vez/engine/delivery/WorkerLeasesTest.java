@@ -210,7 +210,7 @@ class WorkerLeasesTest {
   /** Its visibility timeout is shorter than the time until it connects again. */
   @Test
   void shouldKeepAMessageThroughSeveralConnections() {
-    node.accepted(node.engine().admin().createQueue(new NewQueue("short", "", "", 1_000)));
+    node.accepted(node.services().admin().createQueue(new NewQueue("short", "", "", 1_000)));
     node.published("short", "job");
     SubscribeRequest request = new SubscribeRequest("short", 1, 0, AtEnd.RELEASE);
     Subscription connection = node.subscribe(request, sink);
@@ -381,7 +381,7 @@ class WorkerLeasesTest {
     MessageId id = job.message().id();
     assertThat(node.accepted(node.extend("jobs", id, job.lease(), 3_600_000)))
         .isEqualTo(Settled.APPLIED);
-    node.accepted(node.engine().maintenance().stopJob("jobs", id, /* isDropped= */ false));
+    node.accepted(node.services().maintenance().stopJob("jobs", id, /* isDropped= */ false));
 
     node.scheduler.advanceMillis(25_000);
     assertThat(node.accepted(node.extend("jobs", id, job.lease(), 3_600_000)))
@@ -406,7 +406,7 @@ class WorkerLeasesTest {
     consume(sink);
     List<Delivery> jobs = List.copyOf(sink.deliveries());
     node.accepted(
-        node.engine()
+        node.services()
             .maintenance()
             .stopJob("jobs", jobs.get(3).message().id(), /* isDropped= */ true));
     node.scheduler.advanceMillis(VISIBILITY_MILLIS / 2);

@@ -18,7 +18,7 @@ class LeaderTest {
     Inbox inbox = new Inbox(_ -> {});
     inbox.open();
     inbox.offer(new TestRequest("early", 10, () -> {}));
-    ManualConsensusGroup consensus = new ManualConsensusGroup(false);
+    ManualReplicatedLog consensus = new ManualReplicatedLog(false);
     Leader leader =
         new Leader(
             5,

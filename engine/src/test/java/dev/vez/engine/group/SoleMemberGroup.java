@@ -1,15 +1,15 @@
 package dev.vez.engine.group;
 
 import dev.vez.ports.consensus.ChangeResult;
-import dev.vez.ports.consensus.ConsensusGroup;
 import dev.vez.ports.consensus.GroupView;
 import dev.vez.ports.consensus.MembershipChange;
+import dev.vez.ports.consensus.ReplicatedLog;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /** A consensus group with one member that cannot be changed. */
-public abstract class SoleMemberGroup implements ConsensusGroup {
+public abstract class SoleMemberGroup implements ReplicatedLog {
 
   private static final ChangeResult ALONE = new ChangeResult.Failed("the group has one member");
 

@@ -40,22 +40,22 @@ final class TestGroup implements GroupListener<ScriptedMachine> {
   final InMemoryClockOffsetStore clockOffset = new InMemoryClockOffsetStore();
   final ScriptedMachine machine = new ScriptedMachine();
   final RecordingTelemetry telemetry = new RecordingTelemetry();
-  final ManualConsensusGroup consensus;
+  final ManualReplicatedLog consensus;
   final List<GroupStatus> statuses = new ArrayList<>();
   final List<String> events = new ArrayList<>();
 
   /** Number of unsynced writes at each answer. */
   final List<Integer> unsyncedAtAnswers = new ArrayList<>();
 
-  final GroupReplica<ScriptedMachine> replica;
+  final ReplicatedStateMachine<ScriptedMachine> replica;
   private final InMemoryStateStores stores = new InMemoryStateStores();
   private @Nullable InMemoryStateStore store;
   private @Nullable LogClock logClock;
 
   TestGroup(GroupOptions options, boolean durableOnCommit) {
-    consensus = new ManualConsensusGroup(durableOnCommit);
+    consensus = new ManualReplicatedLog(durableOnCommit);
     replica =
-        new GroupReplica<>(
+        new ReplicatedStateMachine<>(
             new GroupDefinition<>(
                 GroupId.DEFAULT,
                 Incarnation.STANDALONE,

@@ -135,7 +135,7 @@ class BatchesTest {
     node.accepted(publish("rows", "acme", NONE.withBatch(batch, 0)));
     assertThat(node.rejected(publish("rows", "zenith", NONE.withBatch(batch, 0))))
         .isEqualTo(new Rejection.BatchClosed());
-    node.accepted(node.engine().messaging().closeBatch("acme", batch, false));
+    node.accepted(node.services().messaging().closeBatch("acme", batch, false));
     assertThat(node.rejected(publish("rows", "acme", NONE.withBatch(batch, 0))))
         .isEqualTo(new Rejection.BatchClosed());
     assertThat(node.summary("mail").depth()).isZero();
@@ -179,7 +179,7 @@ class BatchesTest {
     assertThat(ack(last(), List.of(next("mail", sameKey))).toString())
         .contains("field=publish.unique_key");
 
-    node.accepted(node.engine().messaging().closeBatch("acme", batch, false));
+    node.accepted(node.services().messaging().closeBatch("acme", batch, false));
     node.accepted(node.ack(last()));
     assertThat(take("mail").message().traits().counts()).isEqualTo(new BatchCounts(0, 1, 0, 0));
   }
@@ -194,7 +194,8 @@ class BatchesTest {
     assertThat(take("mail.dlq").content().headers().get("vez-failure"))
         .contains("timed out", "never closed");
     assertThat(
-            node.accepted(node.engine().messaging().lookup(new Lookup("mail", "acme", "import", 0)))
+            node.accepted(
+                    node.services().messaging().lookup(new Lookup("mail", "acme", "import", 0)))
                 .state())
         .isEqualTo(JobStatus.State.DEAD);
     assertThat(node.telemetry.sums())
@@ -210,14 +211,14 @@ class BatchesTest {
         .contains("batch.message_id");
     assertThat(
             node.rejected(
-                    node.engine()
+                    node.services()
                         .messaging()
                         .closeBatch("", new BatchKey("rows", "", OTHER_ID), false))
                 .toString())
         .contains("batch.unique_key");
     assertThat(
             node.rejected(
-                node.engine()
+                node.services()
                     .messaging()
                     .closeBatch("", new BatchKey("missing", "import", OTHER_ID), false)))
         .isEqualTo(new Rejection.QueueNotFound("missing"));
@@ -249,7 +250,7 @@ class BatchesTest {
         new Settlement.AckAndPublish(
             new LeasedMessage(job.message().id(), job.lease()), WorkReport.NONE, publish, null);
     return node.await(
-        node.engine().messaging().settle(SettleInput.of("rows", ack)).thenApply(Result::single));
+        node.services().messaging().settle(SettleInput.of("rows", ack)).thenApply(Result::single));
   }
 
   private static Next next(String queue, PublishOptions options) {

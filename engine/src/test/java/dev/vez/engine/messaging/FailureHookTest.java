@@ -102,7 +102,7 @@ class FailureHookTest {
     node.scheduler.runReady();
 
     assertThat(nack).isNotDone();
-    assertThat(node.engine().status()).isInstanceOf(GroupStatus.Leading.class);
+    assertThat(node.services().status()).isInstanceOf(GroupStatus.Leading.class);
   }
 
   @Test
@@ -173,7 +173,7 @@ class FailureHookTest {
     node.hooks.deciding("throttled", _ -> new EnqueueHookOutput("key", 1, List.of("llm")));
     node.hooks.decidingOnFailure(SCRIPT, _ -> new NackVerdict.Pause(604_800_000, "llm"));
     node.accepted(
-        node.engine()
+        node.services()
             .admin()
             .createQueue(
                 new NewQueue("q", "throttled", SCRIPT, VISIBILITY_MILLIS).restrictedTo("client")));
@@ -255,7 +255,7 @@ class FailureHookTest {
     for (int events = 0; events < 60; events++) {
       String queue = "q" + events;
       node.accepted(
-          node.engine().admin().createQueue(new NewQueue(queue, "", SCRIPT, VISIBILITY_MILLIS)));
+          node.services().admin().createQueue(new NewQueue(queue, "", SCRIPT, VISIBILITY_MILLIS)));
       MessageId message = node.published(queue, "m");
       var _ = node.consumeLater(queue, 1, new RecordingSink().handingOver());
       IntStream.range(0, events).forEach(_ -> node.scheduler.runOne());
@@ -331,7 +331,7 @@ class FailureHookTest {
     assertThat(node.rejected(nack(delivery, ""))).isInstanceOf(Rejection.OutcomeUnknown.class);
     node.scheduler.runReady();
 
-    assertThat(node.engine().status()).isInstanceOf(GroupStatus.Failed.class);
+    assertThat(node.services().status()).isInstanceOf(GroupStatus.Failed.class);
     assertThat(seen).isEmpty();
   }
 
@@ -345,7 +345,7 @@ class FailureHookTest {
     assertThat(node.rejected(nack(delivery, ""))).isEqualTo(new Rejection.LeaderUnknown());
     node.scheduler.runReady();
 
-    assertThat(node.engine().status()).isInstanceOf(GroupStatus.Failed.class);
+    assertThat(node.services().status()).isInstanceOf(GroupStatus.Failed.class);
   }
 
   /** Deletes payloads directly in the store, without the engine. */
@@ -399,7 +399,7 @@ class FailureHookTest {
 
   private RecordingSink consume(String script) {
     node.accepted(
-        node.engine().admin().createQueue(new NewQueue("q", "", script, VISIBILITY_MILLIS)));
+        node.services().admin().createQueue(new NewQueue("q", "", script, VISIBILITY_MILLIS)));
     return node.consume("q", 10, new RecordingSink().handingOver());
   }
 

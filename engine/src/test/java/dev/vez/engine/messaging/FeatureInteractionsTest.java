@@ -10,11 +10,11 @@ import dev.vez.domain.config.Setting;
 import dev.vez.domain.config.Settings;
 import dev.vez.domain.id.MessageId;
 import dev.vez.domain.message.BatchCounts;
-import dev.vez.domain.message.KeyClaim;
 import dev.vez.domain.message.LeasedMessage;
 import dev.vez.domain.message.OnConflict;
 import dev.vez.domain.message.Recurrence;
 import dev.vez.domain.message.RetryKey;
+import dev.vez.domain.message.UniqueKeyClaim;
 import dev.vez.domain.message.WorkReport;
 import dev.vez.domain.queue.stats.JobStatus;
 import dev.vez.domain.queue.stats.JobStatus.State;
@@ -70,7 +70,7 @@ class FeatureInteractionsTest {
   private static final Result<Settled> APPLIED = Result.accepted(Settled.APPLIED);
 
   private final TestNode node = TestNode.withQueue(JOBS);
-  private final Messaging messaging = node.engine().messaging();
+  private final Messaging messaging = node.services().messaging();
 
   @BeforeEach
   void createRows() {
@@ -96,14 +96,18 @@ class FeatureInteractionsTest {
     "BATCH,    BATCH,    SKIP,    SKIPPED",
   })
   void shouldReplaceOrSkipOnlyOnRequestAndOnlyTheSameKind(
-      KeyClaim.Kind held, KeyClaim.Kind rival, OnConflict rule, @Nullable Status status) {
+      UniqueKeyClaim.Kind held,
+      UniqueKeyClaim.Kind rival,
+      OnConflict rule,
+      @Nullable Status status) {
     MessageId holder = publish(JOBS, ofKind(held, FAIL)).id();
 
     var call = send(JOBS, ofKind(rival, rule));
 
     if (status == null) {
       assertThat(node.rejected(call))
-          .isEqualTo(new Rejection.UniqueKeyConflict(new KeyClaim(holder, held, null), rival));
+          .isEqualTo(
+              new Rejection.UniqueKeyConflict(new UniqueKeyClaim(holder, held, null), rival));
     } else {
       assertThat(node.accepted(call)).isEqualTo(new PublishedMessage(holderOf("k"), status, "k"));
     }
@@ -118,7 +122,7 @@ class FeatureInteractionsTest {
             Stream.of(
                 send(JOBS, NONE.withKey("", SKIP)),
                 send(JOBS, followUp("b", REPLACE)),
-                send(JOBS, ofKind(KeyClaim.Kind.SCHEDULE, SKIP)),
+                send(JOBS, ofKind(UniqueKeyClaim.Kind.SCHEDULE, SKIP)),
                 send(JOBS, new PublishOptions(1, 0, "d", 5).withKey("d", SKIP)),
                 send(JOBS, HANDLE.with(0, Recurrence.every(HOUR))),
                 send(request(JOBS, CONTENT, "once", HANDLE)),
@@ -238,9 +242,9 @@ class FeatureInteractionsTest {
   void shouldHoldTheKeyOfABatchUntilItsFollowUpHasRun() {
     node.accepted(close(open()));
 
-    assertThat(conflict(followUp("k", FAIL))).isEqualTo(KeyClaim.Kind.BATCH);
+    assertThat(conflict(followUp("k", FAIL))).isEqualTo(UniqueKeyClaim.Kind.BATCH);
     Delivery followUp = take(JOBS);
-    assertThat(conflict(key(REPLACE))).isEqualTo(KeyClaim.Kind.BATCH);
+    assertThat(conflict(key(REPLACE))).isEqualTo(UniqueKeyClaim.Kind.BATCH);
     assertThat(then(followUp, next(JOBS, followUp("k", FAIL)))).isEqualTo(APPLIED);
   }
 
@@ -256,7 +260,7 @@ class FeatureInteractionsTest {
     var end = messaging.lookup(new Lookup(JOBS, "", "k", 10_000));
 
     assertThat(status("k").state()).isEqualTo(State.CANCELLING);
-    assertThat(conflict(followUp("k", SKIP))).isEqualTo(KeyClaim.Kind.CANCELLED_BATCH);
+    assertThat(conflict(followUp("k", SKIP))).isEqualTo(UniqueKeyClaim.Kind.CANCELLED_BATCH);
     assertThat(node.rejected(send(ROWS, memberOf(batch)))).isEqualTo(new Rejection.BatchClosed());
     assertThat(then(page, next(ROWS, key(REPLACE).withBatch(batch, 0)))).isEqualTo(APPLIED);
     assertThat(drain(ROWS)).containsExactly(unrelated);
@@ -271,8 +275,8 @@ class FeatureInteractionsTest {
     publish(ROWS, memberOf(open()));
     cancel("k");
 
-    node.accepted(node.engine().maintenance().purge(new Purge(JOBS, null, 0)));
-    node.accepted(node.engine().maintenance().cancelAll(JOBS, "default"));
+    node.accepted(node.services().maintenance().purge(new Purge(JOBS, null, 0)));
+    node.accepted(node.services().maintenance().cancelAll(JOBS, "default"));
 
     assertThat(drain(ROWS)).isEmpty();
   }
@@ -285,7 +289,8 @@ class FeatureInteractionsTest {
     MessageId outside = publish(ROWS, key(FAIL)).id();
     var conflict =
         new Rejection.UniqueKeyConflict(
-            new KeyClaim(outside, KeyClaim.Kind.MESSAGE, null), KeyClaim.Kind.MESSAGE);
+            new UniqueKeyClaim(outside, UniqueKeyClaim.Kind.MESSAGE, null),
+            UniqueKeyClaim.Kind.MESSAGE);
 
     assertThat(node.rejected(send(ROWS, member))).isEqualTo(conflict);
     publish(JOBS, memberOf(batch));
@@ -317,7 +322,7 @@ class FeatureInteractionsTest {
 
     switch (cause) {
       case "cancel" -> cancel("k");
-      case "purge" -> node.accepted(node.engine().maintenance().purge(new Purge(JOBS, null, 0)));
+      case "purge" -> node.accepted(node.services().maintenance().purge(new Purge(JOBS, null, 0)));
       default -> node.scheduler.advanceMillis(BATCH_TIMEOUT + 100);
     }
 
@@ -547,7 +552,7 @@ class FeatureInteractionsTest {
     return NONE.withBatch(batch, 0);
   }
 
-  private static PublishOptions ofKind(KeyClaim.Kind kind, OnConflict rule) {
+  private static PublishOptions ofKind(UniqueKeyClaim.Kind kind, OnConflict rule) {
     return switch (kind) {
       case MESSAGE -> key(rule);
       case SCHEDULE -> key(rule).with(0, Recurrence.every(HOUR));
@@ -592,7 +597,7 @@ class FeatureInteractionsTest {
     return node.accepted(send(queue, options));
   }
 
-  private KeyClaim.Kind conflict(PublishOptions options) {
+  private UniqueKeyClaim.Kind conflict(PublishOptions options) {
     return ((Rejection.UniqueKeyConflict) node.rejected(send(JOBS, options))).claim().kind();
   }
 
@@ -609,7 +614,7 @@ class FeatureInteractionsTest {
   }
 
   private void redrive() {
-    node.accepted(node.engine().admin().redrive(Redrive.ofFila(JOBS + ".dlq", 0)));
+    node.accepted(node.services().admin().redrive(Redrive.ofFila(JOBS + ".dlq", 0)));
   }
 
   private Subscription subscribe(String queue, RecordingSink sink) {

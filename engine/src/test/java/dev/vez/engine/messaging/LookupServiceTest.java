@@ -14,8 +14,8 @@ import dev.vez.domain.message.LeasedMessage;
 import dev.vez.domain.message.WorkReport;
 import dev.vez.domain.queue.stats.JobStatus;
 import dev.vez.domain.queue.stats.JobStatus.State;
-import dev.vez.domain.record.KeyState;
 import dev.vez.domain.record.RecordKey;
+import dev.vez.domain.record.UniqueKeyState;
 import dev.vez.engine.RecordingSink;
 import dev.vez.engine.TestNode;
 import dev.vez.ports.api.CancelRequest;
@@ -61,7 +61,7 @@ class LookupServiceTest {
     assertThat(first.uniqueKey()).isEqualTo(NAME);
     settle(progress(first, bytes("page 7")));
     assertThat(status().state()).isEqualTo(State.RUNNING);
-    assertThat(status().details()).isEqualTo(new KeyState.Progress(bytes("page 7")));
+    assertThat(status().details()).isEqualTo(new UniqueKeyState.Progress(bytes("page 7")));
 
     settle(nack(first, new Verdict.RetryAfter(1_000)));
     assertThat(status().state()).isEqualTo(State.RETRYING);
@@ -90,7 +90,7 @@ class LookupServiceTest {
     publish(0, 0, 0);
     Delivery job = receive();
     settle(progress(job, bytes("half")));
-    assertThat(status().details()).isEqualTo(KeyState.NONE);
+    assertThat(status().details()).isEqualTo(UniqueKeyState.NONE);
     CompletableFuture<Result<JobStatus>> waiting = lookup(20_000);
 
     settle(ack(job, bytes("summary")));
@@ -143,7 +143,7 @@ class LookupServiceTest {
 
     settle(progress(replaced, bytes("old")));
     settle(ack(replaced, bytes("old")));
-    assertThat(status().details()).isEqualTo(KeyState.NONE);
+    assertThat(status().details()).isEqualTo(UniqueKeyState.NONE);
     assertThat(waiting).isNotDone();
     settle(ack(receive(), bytes("new")));
 
@@ -189,7 +189,7 @@ class LookupServiceTest {
             ack(receive(), Bytes.EMPTY));
 
     assertThat(
-            node.accepted(node.engine().messaging().settle(new SettleInput(QUEUE, batch, false))))
+            node.accepted(node.services().messaging().settle(new SettleInput(QUEUE, batch, false))))
         .containsExactly(
             Result.rejected(
                 new Rejection.InvalidArgument(
@@ -213,7 +213,7 @@ class LookupServiceTest {
     node.scheduler.advanceMillis(10);
     assertThat(answerOf(brief).state()).isEqualTo(State.PENDING);
 
-    node.accepted(node.engine().admin().deleteQueue(QUEUE));
+    node.accepted(node.services().admin().deleteQueue(QUEUE));
     node.scheduler.advanceMillis(10);
     assertThat(patient).isCompletedWithValue(Result.rejected(new Rejection.QueueNotFound(QUEUE)));
   }
@@ -236,14 +236,14 @@ class LookupServiceTest {
     CompletableFuture<Void> cancelled = new CompletableFuture<>();
     Lookup request = new Lookup(QUEUE, "", NAME, 20_000, cancelled);
     CompletableFuture<Result<JobStatus>> waiting =
-        node.engine().messaging().lookup(request).toCompletableFuture();
+        node.services().messaging().lookup(request).toCompletableFuture();
     node.scheduler.advanceMillis(1_000);
     assertThat(waiting).isNotDone();
 
     cancelled.complete(null);
 
     assertThat(answerOf(waiting).state()).isEqualTo(State.PENDING);
-    assertThat(answerOf(node.engine().messaging().lookup(request).toCompletableFuture()).state())
+    assertThat(answerOf(node.services().messaging().lookup(request).toCompletableFuture()).state())
         .as("cancelled before the wait")
         .isEqualTo(State.PENDING);
   }
@@ -253,7 +253,7 @@ class LookupServiceTest {
     publish(0, 0, KEEP_MILLIS);
     Delivery job = receive();
     node.process().pause("group-sync");
-    var _ = node.engine().messaging().settle(SettleInput.of(QUEUE, ack(job, bytes("summary"))));
+    var _ = node.services().messaging().settle(SettleInput.of(QUEUE, ack(job, bytes("summary"))));
     node.scheduler.advanceMillis(100);
 
     CompletableFuture<Result<JobStatus>> answer = lookup(0);
@@ -269,8 +269,8 @@ class LookupServiceTest {
                 send("", 0, 0, 1),
                 send(NAME, 0, 0, 604_800_001),
                 lookup(20_001),
-                node.engine().messaging().lookup(new Lookup(QUEUE, "", "", 0)),
-                node.engine().messaging().lookup(new Lookup(QUEUE, "*", NAME, 0))))
+                node.services().messaging().lookup(new Lookup(QUEUE, "", "", 0)),
+                node.services().messaging().lookup(new Lookup(QUEUE, "*", NAME, 0))))
         .extracting(
             call ->
                 ((Rejection.InvalidArgument)
@@ -314,7 +314,7 @@ class LookupServiceTest {
 
   private void settle(Settlement settlement) {
     node.accepted(
-        node.engine()
+        node.services()
             .messaging()
             .settle(SettleInput.of(QUEUE, settlement))
             .thenApply(Result::single));
@@ -322,16 +322,16 @@ class LookupServiceTest {
 
   private CancelMessages.Result cancel() {
     return node.accepted(
-            node.engine().messaging().cancel(new CancelRequest(QUEUE, "", List.of(NAME))))
+            node.services().messaging().cancel(new CancelRequest(QUEUE, "", List.of(NAME))))
         .getFirst();
   }
 
   private long purge() {
-    return node.accepted(node.engine().maintenance().purge(new Purge(QUEUE, null, 0)));
+    return node.accepted(node.services().maintenance().purge(new Purge(QUEUE, null, 0)));
   }
 
   private CompletableFuture<Result<JobStatus>> lookup(long waitMillis) {
-    return node.engine()
+    return node.services()
         .messaging()
         .lookup(new Lookup(QUEUE, "", NAME, waitMillis))
         .toCompletableFuture();

@@ -356,7 +356,7 @@ class PoisonMessageTest {
           return verdict;
         });
     node.accepted(
-        node.engine().admin().createQueue(new NewQueue("judged", "", SCRIPT, VISIBILITY_MILLIS)));
+        node.services().admin().createQueue(new NewQueue("judged", "", SCRIPT, VISIBILITY_MILLIS)));
   }
 
   private void publish(String... bodies) {

@@ -82,7 +82,7 @@ class PublishInputTest {
             new PublishSequence());
 
     List<Result<MessageId>> results =
-        node.accepted(TestNode.ids(node.engine().messaging().publish(input)));
+        node.accepted(TestNode.ids(node.services().messaging().publish(input)));
 
     assertThat(results).hasSize(3);
     assertThat(results.get(1))
@@ -101,7 +101,7 @@ class PublishInputTest {
   @Test
   void shouldKnowARepeatAfterACrashUntilItsWindowEnds() {
     TestNode node = TestNode.withQueue("orders");
-    node.accepted(node.engine().config().setConfig("idempotency.window_ms", "5000"));
+    node.accepted(node.services().config().setConfig("idempotency.window_ms", "5000"));
     List<Result<MessageId>> first = node.accepted(publish(node, "a", "b"));
     node.crashAndRestart();
 
@@ -187,7 +187,7 @@ class PublishInputTest {
   private static CompletableFuture<Result<List<Result<PublishedMessage>>>> attempt(
       TestNode node, RetryKey retry, String boundTenant, PublishInput.Message... messages) {
     PublishInput input = new PublishInput("orders", List.of(messages), 1, null).with(retry);
-    return node.engine()
+    return node.services()
         .messaging()
         .publish(boundTenant.isEmpty() ? input : input.boundTo(boundTenant))
         .toCompletableFuture();
@@ -199,7 +199,7 @@ class PublishInputTest {
 
     assertThat(
             node.accepted(
-                node.engine().messaging().publish(TestNode.keyed("orders", "a", "a", "b"))))
+                node.services().messaging().publish(TestNode.keyed("orders", "a", "a", "b"))))
         .extracting(
             each ->
                 ((Result.Accepted<PublishedMessage>) each).value().status()
@@ -230,7 +230,7 @@ class PublishInputTest {
 
   private static CompletionStage<Result<List<Result<MessageId>>>> publish(
       TestNode node, String... keys) {
-    return TestNode.ids(node.engine().messaging().publish(TestNode.keyed("orders", keys)));
+    return TestNode.ids(node.services().messaging().publish(TestNode.keyed("orders", keys)));
   }
 
   @Test
@@ -240,7 +240,7 @@ class PublishInputTest {
 
     assertThat(
             node.accepted(
-                node.engine()
+                node.services()
                     .messaging()
                     .publish(
                         new PublishInput("orders", List.of(bad, bad), 1, new PublishSequence()))))

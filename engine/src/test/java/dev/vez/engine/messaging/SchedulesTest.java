@@ -13,8 +13,8 @@ import dev.vez.domain.config.Target;
 import dev.vez.domain.id.MessageId;
 import dev.vez.domain.message.Recurrence;
 import dev.vez.domain.queue.stats.JobStatus;
-import dev.vez.domain.record.KeyState;
 import dev.vez.domain.record.RecordKey;
+import dev.vez.domain.record.UniqueKeyState;
 import dev.vez.engine.RecordingSink;
 import dev.vez.engine.TestNode;
 import dev.vez.ports.api.CancelRequest;
@@ -256,7 +256,7 @@ class SchedulesTest {
     assertThat(sink.deliveries())
         .singleElement()
         .satisfies(run -> assertThat(run.message().sharedLimits()).containsExactly("api"));
-    assertThat(node.accepted(node.engine().maintenance().cancelAll(QUEUE, "of-script"))).isOne();
+    assertThat(node.accepted(node.services().maintenance().cancelAll(QUEUE, "of-script"))).isOne();
     assertThat(lookup()).isEqualTo(JobStatus.UNKNOWN);
   }
 
@@ -293,11 +293,13 @@ class SchedulesTest {
 
     assertThat(
             node.accepted(
-                    node.engine().maintenance().peek(new Peek(QUEUE, null, null, "", "", 5, false)))
+                    node.services()
+                        .maintenance()
+                        .peek(new Peek(QUEUE, null, null, "", "", 5, false)))
                 .messages())
         .singleElement()
         .satisfies(it -> assertThat(it.details()).isEqualTo(schedule()));
-    Explanation explanation = node.accepted(node.engine().admin().explain(QUEUE, "acme"));
+    Explanation explanation = node.accepted(node.services().admin().explain(QUEUE, "acme"));
     assertThat(explanation.diagnosis().kinds().schedules()).isOne();
     assertThat(explanation.diagnosis().scheduled()).isZero();
   }
@@ -322,7 +324,7 @@ class SchedulesTest {
 
     assertThat(
             node.accepted(
-                node.engine().maintenance().purge(new Purge(QUEUE, null, 0, "", true, null))))
+                node.services().maintenance().purge(new Purge(QUEUE, null, 0, "", true, null))))
         .isOne();
 
     advance(60_000);
@@ -334,11 +336,12 @@ class SchedulesTest {
     publish("report", EVERY_MINUTE);
     advance(61_000);
 
-    assertThat(node.accepted(node.engine().maintenance().purge(new Purge(QUEUE, null, 0)))).isOne();
+    assertThat(node.accepted(node.services().maintenance().purge(new Purge(QUEUE, null, 0))))
+        .isOne();
     assertThat(lookup().state()).isEqualTo(JobStatus.State.RECURRING);
     assertThat(
             node.accepted(
-                node.engine()
+                node.services()
                     .messaging()
                     .cancel(new CancelRequest(QUEUE, "acme", List.of("nightly")))))
         .containsExactly(CancelMessages.Result.CANCELLED);
@@ -409,7 +412,7 @@ class SchedulesTest {
     assertThat(node.rejected(change(ChangeSchedule.Action.RUN_NOW)).toString())
         .contains("previous run has not ended");
 
-    QueueMaintenance maintenance = node.engine().maintenance();
+    QueueMaintenance maintenance = node.services().maintenance();
     PeekedMessages.Links links =
         node.accepted(maintenance.peek(new Peek(QUEUE, null, "acme", "nightly", "", 1, false)))
             .messages()
@@ -421,7 +424,7 @@ class SchedulesTest {
     assertThat(links.keyTenant()).isEqualTo("acme");
     assertThat(schedule().runs().skippedInRow()).isZero();
 
-    node.accepted(node.engine().admin().redrive(Redrive.ofFila(QUEUE + ".dlq", 0)));
+    node.accepted(node.services().admin().redrive(Redrive.ofFila(QUEUE + ".dlq", 0)));
     RecordingSink sink = work();
     advance(100);
     assertThat(sink.deliveries()).hasSize(2).allMatch(it -> it.message().traits().run() != null);
@@ -509,12 +512,14 @@ class SchedulesTest {
   }
 
   private CompletionStage<Result<Done>> change(ChangeSchedule.Action action) {
-    return node.engine().maintenance().changeSchedule(new JobKey(QUEUE, "acme", "nightly"), action);
+    return node.services()
+        .maintenance()
+        .changeSchedule(new JobKey(QUEUE, "acme", "nightly"), action);
   }
 
   private CompletionStage<Result<DeclareSchedules.Declared>> declare(
       PublishInput.Message... schedules) {
-    return node.engine()
+    return node.services()
         .messaging()
         .declareSchedules(new PublishInput(QUEUE, List.of(schedules), 1, null));
   }
@@ -552,11 +557,12 @@ class SchedulesTest {
   }
 
   private JobStatus lookup() {
-    return node.accepted(node.engine().messaging().lookup(new Lookup(QUEUE, "acme", "nightly", 0)));
+    return node.accepted(
+        node.services().messaging().lookup(new Lookup(QUEUE, "acme", "nightly", 0)));
   }
 
-  private KeyState.Schedule schedule() {
-    return (KeyState.Schedule) lookup().details();
+  private UniqueKeyState.Schedule schedule() {
+    return (UniqueKeyState.Schedule) lookup().details();
   }
 
   private void advance(long millis) {

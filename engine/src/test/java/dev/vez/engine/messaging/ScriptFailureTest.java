@@ -110,7 +110,7 @@ class ScriptFailureTest {
   @Test
   void shouldServeEverythingElseWithScriptsSwitchedOff() {
     node.hooks.decidingOnFailure("to dlq", input -> new NackVerdict.DeadLetter());
-    node.accepted(node.engine().admin().createQueue(new NewQueue("both", SCRIPT, "to dlq", 0)));
+    node.accepted(node.services().admin().createQueue(new NewQueue("both", SCRIPT, "to dlq", 0)));
     node.published("both", "acme");
     long compilations = node.hooks.compilations();
     node.crashAndRestart(options(new HookOptions(2, 100, 1 << 20, OnScriptError.DEFAULT, false)));
@@ -134,7 +134,7 @@ class ScriptFailureTest {
         .containsExactly(ScriptStatus.State.OFF, ScriptStatus.State.OFF);
     node.createQueue("plain");
     node.published("plain", "m");
-    assertThat(node.rejected(node.engine().admin().createQueue(new NewQueue("r", SCRIPT, "", 0))))
+    assertThat(node.rejected(node.services().admin().createQueue(new NewQueue("r", SCRIPT, "", 0))))
         .isInstanceOf(Rejection.InvalidArgument.class);
     assertThat(node.hooks.compilations()).isEqualTo(compilations);
   }
@@ -182,7 +182,7 @@ class ScriptFailureTest {
   }
 
   private static List<ScriptStatus> scripts(TestNode node, String queue) {
-    return node.accepted(node.engine().settings().get(Target.ofQueue(queue))).scripts();
+    return node.accepted(node.services().settings().get(Target.ofQueue(queue))).scripts();
   }
 
   private static List<String> tenants(TestNode node) {

@@ -81,7 +81,7 @@ class TenantsTest {
       node.accepted(
           node.change(SettingsChange.override(target, Settings.of(Setting.PAUSED, true))));
       // SetConfig would take these names for patterns, so ListConfig must not show them.
-      assertThat(node.accepted(node.engine().config().listConfig(""))).isEmpty();
+      assertThat(node.accepted(node.services().config().listConfig(""))).isEmpty();
       node.crashAndRestart();
     }
     publish(of("ab"));
@@ -131,7 +131,7 @@ class TenantsTest {
     assertThat(duplicates(keyed("a", "bc"), keyed("ab", "c"), keyed("z", "bc"), keyed("a", "bc")))
         .containsExactly(false, false, false, true);
 
-    node.accepted(node.engine().admin().deleteQueue(QUEUE));
+    node.accepted(node.services().admin().deleteQueue(QUEUE));
     node.createQueue(QUEUE, Settings.of(Setting.IDEMPOTENCY_SCOPE, "queue"));
     assertThat(duplicates(keyed("a", "bc"), keyed("z", "bc"), keyed("", "bc")))
         .containsExactly(false, true, true);
@@ -298,7 +298,7 @@ class TenantsTest {
     publish(of("acme", Map.of("llm:tokens", 950, "endpoint:a", 3)));
     declare(Settings.of(Setting.SHARED_LIMITS, List.of("llm:tokens", "region:{tenant}")));
     ScriptPreview preview =
-        node.accepted(node.engine().maintenance().previewScript(QUEUE, "", false))
+        node.accepted(node.services().maintenance().previewScript(QUEUE, "", false))
             .previews()
             .getFirst();
 
@@ -326,7 +326,7 @@ class TenantsTest {
     declare(LIMITS);
 
     node.accepted(
-        node.engine().admin().redrive(new Redrive(QUEUE + ".dlq", 0, null, null, 0, false)));
+        node.services().admin().redrive(new Redrive(QUEUE + ".dlq", 0, null, null, 0, false)));
 
     assertThat(limits()).containsExactly(Map.of("llm:tokens", 950, "customer:acme", 1));
   }
@@ -482,7 +482,7 @@ class TenantsTest {
   }
 
   private Messaging messaging() {
-    return node.engine().messaging();
+    return node.services().messaging();
   }
 
   private List<Result<PublishedMessage>> results(
@@ -530,7 +530,7 @@ class TenantsTest {
             state ->
                 node
                     .accepted(
-                        node.engine()
+                        node.services()
                             .maintenance()
                             .peek(new Peek(QUEUE, state, tenant, name, "", 100, false)))
                     .messages()

@@ -104,7 +104,7 @@ class TimedMessagesTest {
 
     assertThat(
             node.accepted(
-                    node.engine()
+                    node.services()
                         .maintenance()
                         .peek(new Peek("scripted", null, null, "", "", 5, false)))
                 .messages())
@@ -142,19 +142,19 @@ class TimedMessagesTest {
 
   @Test
   void shouldRejectInvalidNames() {
-    assertThat(node.rejected(node.engine().messaging().cancel(request())))
+    assertThat(node.rejected(node.services().messaging().cancel(request())))
         .isInstanceOf(Rejection.InvalidArgument.class);
-    assertThat(node.rejected(node.engine().messaging().cancel(request("\u20ac".repeat(43)))))
+    assertThat(node.rejected(node.services().messaging().cancel(request("\u20ac".repeat(43)))))
         .isInstanceOf(Rejection.InvalidArgument.class);
     assertThat(
             node.rejected(
-                node.engine()
+                node.services()
                     .messaging()
                     .cancel(new CancelRequest(QUEUE, "", Collections.nCopies(1_001, "n")))))
         .isInstanceOf(Rejection.InvalidArgument.class);
     assertThat(
             node.rejected(
-                node.engine().messaging().cancel(new CancelRequest("missing", "", List.of("n")))))
+                node.services().messaging().cancel(new CancelRequest("missing", "", List.of("n")))))
         .isEqualTo(new Rejection.QueueNotFound("missing"));
   }
 
@@ -191,12 +191,12 @@ class TimedMessagesTest {
 
   private List<CancelMessages.Result> cancelIn(String queue, String... names) {
     return node.accepted(
-        node.engine().messaging().cancel(new CancelRequest(queue, "", List.of(names))));
+        node.services().messaging().cancel(new CancelRequest(queue, "", List.of(names))));
   }
 
   private PeekedMessage named(String name) {
     return node.accepted(
-            node.engine().maintenance().peek(new Peek(QUEUE, null, null, name, "", 5, false)))
+            node.services().maintenance().peek(new Peek(QUEUE, null, null, name, "", 5, false)))
         .messages()
         .getFirst();
   }

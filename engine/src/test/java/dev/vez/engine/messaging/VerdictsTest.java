@@ -172,7 +172,7 @@ class VerdictsTest {
           seenByScript.add(input);
           return NackVerdict.Retry.AT_ONCE;
         });
-    node.accepted(node.engine().admin().createQueue(queue));
+    node.accepted(node.services().admin().createQueue(queue));
     node.consume("q", 100, sink);
     return next();
   }
@@ -186,7 +186,7 @@ class VerdictsTest {
   private List<Result<Settled>> settle(Settlement... settlements) {
     List<Result<Settled>> results =
         node.accepted(
-            node.engine().messaging().settle(new SettleInput("q", List.of(settlements), false)));
+            node.services().messaging().settle(new SettleInput("q", List.of(settlements), false)));
     node.scheduler.runReady();
     return results;
   }

@@ -29,7 +29,7 @@ class ReplicaHostTest {
         node.broker().groupAdmin().create("billing", NamePatterns.ofQueues("invoices"), List.of()));
     node.accepted(
         node.broker()
-            .engine(BILLING)
+            .services(BILLING)
             .orElseThrow()
             .admin()
             .createQueue(new NewQueue("invoices", "", "", 0)));
@@ -43,7 +43,7 @@ class ReplicaHostTest {
     node.start();
     assertThat(
             node.broker()
-                .engine(BILLING)
+                .services(BILLING)
                 .orElseThrow()
                 .group()
                 .catalogue()

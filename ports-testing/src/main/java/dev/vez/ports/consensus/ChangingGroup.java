@@ -232,7 +232,7 @@ final class ChangingGroup implements AutoCloseable {
       cluster.write(1);
       assertAgreed();
       for (long node : members.keySet()) {
-        ConsensusGroup replica = cluster.replica(node).group();
+        ReplicatedLog replica = cluster.replica(node).group();
         assertThat(cluster.await(replica.takeSnapshot().toCompletableFuture()))
             .isEqualTo(new ChangeResult.Done());
       }

@@ -25,7 +25,7 @@ public abstract class FailoverContract {
    * without a decision must be reported as unknown after 5 s, a membership change after 20 s. After
    * a snapshot, the log must be purged up to it, except for at most 1 MiB.
    */
-  protected abstract ConsensusGroupFactory open(long nodeId);
+  protected abstract ReplicatedLogFactory open(long nodeId);
 
   /** Returns the address of a node, whether it is running or not. */
   protected abstract String address(long nodeId);

@@ -37,7 +37,7 @@ public abstract class MembershipContract {
    *     on request, and should have a short election timeout
    */
   public record Nodes(
-      LongFunction<ConsensusGroupFactory> opener,
+      LongFunction<ReplicatedLogFactory> opener,
       LongFunction<String> addresses,
       InMemoryNetwork network) {}
 

@@ -14,8 +14,7 @@ import org.jspecify.annotations.Nullable;
 final class Replica {
 
   /** The time from start to stop. */
-  private record Run(
-      ConsensusGroupFactory groups, ConsensusGroup group, ReplicaListener listener) {}
+  private record Run(ReplicatedLogFactory groups, ReplicatedLog group, ReplicaListener listener) {}
 
   private final long nodeId;
   private final long incarnation;
@@ -45,7 +44,7 @@ final class Replica {
     return run != null;
   }
 
-  ConsensusGroup group() {
+  ReplicatedLog group() {
     return running().group();
   }
 
@@ -59,12 +58,12 @@ final class Replica {
     return current == null ? 0 : current.listener().leaderTerm();
   }
 
-  void start(ConsensusGroupFactory groups, int number, List<GroupMember> initialMembers) {
+  void start(ReplicatedLogFactory groups, int number, List<GroupMember> initialMembers) {
     if (run != null) {
       throw new IllegalStateException("Expected node " + nodeId + " to be stopped");
     }
     ReplicaListener listener = new ReplicaListener(disk);
-    ConsensusGroup group =
+    ReplicatedLog group =
         groups.open(number, disk.applied(), new Incarnation(incarnation, initialMembers));
     run = new Run(groups, group, listener);
     group.start(disk.applied().index(), listener);

@@ -35,7 +35,7 @@ final class ReplicaCluster {
   /** A busy machine disturbs some attempts. If all are disturbed, the cause is a bug. */
   private static final int ATTEMPTS_MAX = 10;
 
-  private final LongFunction<ConsensusGroupFactory> opener;
+  private final LongFunction<ReplicatedLogFactory> opener;
   private final LongFunction<String> addresses;
   private final Consumer<BooleanSupplier> await;
   private final Consumer<List<Runnable>> all;
@@ -50,7 +50,7 @@ final class ReplicaCluster {
    * @param all runs independent tasks, and returns when all are complete
    */
   ReplicaCluster(
-      LongFunction<ConsensusGroupFactory> opener,
+      LongFunction<ReplicatedLogFactory> opener,
       LongFunction<String> addresses,
       Consumer<BooleanSupplier> await,
       Consumer<List<Runnable>> all) {
@@ -93,7 +93,7 @@ final class ReplicaCluster {
   void delete(long nodeId) {
     replica(nodeId).stop();
     deleted.add(replicas.remove(nodeId));
-    try (ConsensusGroupFactory groups = opener.apply(nodeId)) {
+    try (ReplicatedLogFactory groups = opener.apply(nodeId)) {
       groups.delete(GROUP);
     }
   }

@@ -24,7 +24,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /**
- * Requirements for every {@link ConsensusGroup} with several members. Nodes are stopped and
+ * Requirements for every {@link ReplicatedLog} with several members. Nodes are stopped and
  * restarted. The listeners never block.
  *
  * <p>On a busy machine, the leader can change at any time. A test that needs a stable leader uses

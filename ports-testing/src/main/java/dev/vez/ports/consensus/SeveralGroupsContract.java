@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Requirements for a {@link ConsensusGroupFactory} that hosts several groups, with real threads and
+ * Requirements for a {@link ReplicatedLogFactory} that hosts several groups, with real threads and
  * files. One test counts threads, so no other test may run at the same time.
  */
 public abstract class SeveralGroupsContract {
@@ -26,11 +26,11 @@ public abstract class SeveralGroupsContract {
   /** So long that no test can rely on an election timeout, and none is disturbed by one. */
   protected static final int ELECTION_MILLIS = 6_000;
 
-  private final Map<Long, ConsensusGroupFactory> nodes = new ConcurrentHashMap<>();
+  private final Map<Long, ReplicatedLogFactory> nodes = new ConcurrentHashMap<>();
   private final List<ReplicaCluster> groups = new CopyOnWriteArrayList<>();
 
   /** Opens the consensus of a node, which allows eight groups. Called once for each node. */
-  protected abstract ConsensusGroupFactory open(long nodeId);
+  protected abstract ReplicatedLogFactory open(long nodeId);
 
   /** Returns the address of a node. */
   protected abstract String address(long nodeId);
@@ -41,7 +41,7 @@ public abstract class SeveralGroupsContract {
   @AfterEach
   void stopNodes() {
     groups.forEach(ReplicaCluster::close);
-    nodes.values().forEach(ConsensusGroupFactory::close);
+    nodes.values().forEach(ReplicatedLogFactory::close);
     assertThat(groups).flatMap(ReplicaCluster::replicas).flatMap(Replica::violations).isEmpty();
   }
 
@@ -194,7 +194,7 @@ public abstract class SeveralGroupsContract {
     return group;
   }
 
-  private ConsensusGroupFactory node(long nodeId) {
+  private ReplicatedLogFactory node(long nodeId) {
     return nodes.computeIfAbsent(nodeId, this::open);
   }
 }

@@ -21,7 +21,7 @@ final class AnyAddress extends X509ExtendedTrustManager {
   }
 
   @Override
-  public void checkClientTrusted(X509Certificate[] chain, String type, SSLEngine engine)
+  public void checkClientTrusted(X509Certificate[] chain, String type, SSLEngine services)
       throws CertificateException {
     certificates.checkClientTrusted(chain, type);
   }
@@ -38,7 +38,7 @@ final class AnyAddress extends X509ExtendedTrustManager {
   }
 
   @Override
-  public void checkServerTrusted(X509Certificate[] chain, String type, SSLEngine engine)
+  public void checkServerTrusted(X509Certificate[] chain, String type, SSLEngine services)
       throws CertificateException {
     certificates.checkServerTrusted(chain, type);
   }

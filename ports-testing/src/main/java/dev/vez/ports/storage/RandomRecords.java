@@ -45,7 +45,6 @@ import dev.vez.domain.record.GroupRecord;
 import dev.vez.domain.record.IdempotencyKeyCheckRecord;
 import dev.vez.domain.record.IdempotencyKeyDeadlineRecord;
 import dev.vez.domain.record.IdempotencyKeyRecord;
-import dev.vez.domain.record.KeyState;
 import dev.vez.domain.record.LaneCounts;
 import dev.vez.domain.record.LaneMessageRecord;
 import dev.vez.domain.record.LaneRecord;
@@ -64,6 +63,7 @@ import dev.vez.domain.record.SharedLimitRecord;
 import dev.vez.domain.record.StateRecord;
 import dev.vez.domain.record.TenantSettingsRecord;
 import dev.vez.domain.record.UniqueKeyRecord;
+import dev.vez.domain.record.UniqueKeyState;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
@@ -461,19 +461,20 @@ public final class RandomRecords {
     return choices.get(random.nextInt(choices.size()));
   }
 
-  private KeyState nameState() {
+  private UniqueKeyState nameState() {
     return switch (random.nextInt(5)) {
-      case 0 -> KeyState.NONE;
-      case 1 -> new KeyState.Batch(counts(), random.nextBoolean(), random.nextBoolean(), natural());
-      case 2 -> new KeyState.Progress(Bytes.wrap(new byte[random.nextInt(3)]));
-      case 3 -> oneOf(List.of(KeyState.Outcome.values()));
+      case 0 -> UniqueKeyState.NONE;
+      case 1 ->
+          new UniqueKeyState.Batch(counts(), random.nextBoolean(), random.nextBoolean(), natural());
+      case 2 -> new UniqueKeyState.Progress(Bytes.wrap(new byte[random.nextInt(3)]));
+      case 3 -> oneOf(List.of(UniqueKeyState.Outcome.values()));
       default ->
-          new KeyState.Schedule(
+          new UniqueKeyState.Schedule(
               new Recurrence(natural(), oneOf(TENANTS), oneOf(TENANTS), natural(), natural()),
               natural() - 1,
               natural(),
               natural(),
-              new KeyState.Schedule.Runs(natural(), natural(), natural()),
+              new UniqueKeyState.Schedule.Runs(natural(), natural(), natural()),
               random.nextBoolean(),
               natural());
     };

@@ -39,7 +39,7 @@ import dev.vez.domain.record.DeclaredSchedulesRecord;
 import dev.vez.domain.record.DelayedMessageRecord;
 import dev.vez.domain.record.DigestRecord;
 import dev.vez.domain.record.DirectoryRecord;
-import dev.vez.domain.record.Erasure;
+import dev.vez.domain.record.ErasureProgress;
 import dev.vez.domain.record.ExpiringCount;
 import dev.vez.domain.record.FailureHistoryRecord;
 import dev.vez.domain.record.FenceRecord;
@@ -49,7 +49,6 @@ import dev.vez.domain.record.GroupRecord;
 import dev.vez.domain.record.IdempotencyKeyCheckRecord;
 import dev.vez.domain.record.IdempotencyKeyDeadlineRecord;
 import dev.vez.domain.record.IdempotencyKeyRecord;
-import dev.vez.domain.record.KeyState;
 import dev.vez.domain.record.LaneCounts;
 import dev.vez.domain.record.LaneMessageRecord;
 import dev.vez.domain.record.LaneRecord;
@@ -68,6 +67,7 @@ import dev.vez.domain.record.Sweep;
 import dev.vez.domain.record.SweepTask;
 import dev.vez.domain.record.TenantSettingsRecord;
 import dev.vez.domain.record.UniqueKeyRecord;
+import dev.vez.domain.record.UniqueKeyState;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -130,7 +130,7 @@ public final class SampleRecords {
             "tenant-9",
             Place.of(137, RowKind.FOLLOW_UP),
             new MessagePosition(138, 139),
-            new KeyState.Batch(new BatchCounts(201, 202, 203, 204, true), true, true, 205)),
+            new UniqueKeyState.Batch(new BatchCounts(201, 202, 203, 204, true), true, true, 205)),
         new DeclaredSchedulesRecord(queue, List.of("nightly", "hourly")),
         new LaneRecord(
             queue,
@@ -153,7 +153,7 @@ public final class SampleRecords {
         new FenceRecord(90, true));
   }
 
-  private static UniqueKeyRecord named(QueueId queue, String name, KeyState state) {
+  private static UniqueKeyRecord named(QueueId queue, String name, UniqueKeyState state) {
     return new UniqueKeyRecord(
         queue,
         name,
@@ -212,29 +212,29 @@ public final class SampleRecords {
     records.add(new MessageRecord(queue, "tenant-11", position, info(position).with(run, 314)));
     records.addAll(
         List.of(
-            named(queue, "invoice-2", new KeyState.Progress(Bytes.wrap(new byte[] {0, -1}))),
-            named(queue, "invoice-3", KeyState.Outcome.EXPIRED),
+            named(queue, "invoice-2", new UniqueKeyState.Progress(Bytes.wrap(new byte[] {0, -1}))),
+            named(queue, "invoice-3", UniqueKeyState.Outcome.EXPIRED),
             named(
                 queue,
                 "invoice-4",
-                new KeyState.Schedule(
+                new UniqueKeyState.Schedule(
                     new Recurrence(301, "0 2 * * *", "Asia/Tokyo"),
                     302,
                     303,
                     304,
-                    new KeyState.Schedule.Runs(307, 308, 309),
+                    new UniqueKeyState.Schedule.Runs(307, 308, 309),
                     true,
                     310))));
     records.add(
         named(
             queue,
             "invoice-5",
-            new KeyState.Schedule(
+            new UniqueKeyState.Schedule(
                 new Recurrence(0, "0 2 L * *", "", 312, 311),
                 302,
                 303,
                 304,
-                KeyState.Schedule.Runs.NONE,
+                UniqueKeyState.Schedule.Runs.NONE,
                 false,
                 0)));
     return records;
@@ -283,15 +283,15 @@ public final class SampleRecords {
                 86_400_000),
             QueueId.NONE,
             -36_000_000,
-            new Erasure(
+            new ErasureProgress(
                 "tenant",
                 new SweepId(Long.MAX_VALUE, Integer.MAX_VALUE),
                 Integer.MAX_VALUE,
                 true,
                 Long.MAX_VALUE,
-                new Erasure.At(
+                new ErasureProgress.At(
                     last,
-                    Erasure.Part.KEYS,
+                    ErasureProgress.Part.KEYS,
                     Long.MAX_VALUE,
                     new MessageCursor("other", Long.MAX_VALUE, MessagePosition.NONE, "lane"))),
             Long.MAX_VALUE),

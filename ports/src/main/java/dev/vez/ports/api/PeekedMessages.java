@@ -4,7 +4,7 @@ import dev.vez.domain.message.Bytes;
 import dev.vez.domain.message.FailedAttempt;
 import dev.vez.domain.message.MessageMetadata;
 import dev.vez.domain.message.MessageState;
-import dev.vez.domain.record.KeyState;
+import dev.vez.domain.record.UniqueKeyState;
 import dev.vez.ports.delivery.BatchKey;
 import dev.vez.ports.delivery.ConsumerIdentity;
 import dev.vez.ports.delivery.MessageContent;
@@ -53,7 +53,7 @@ public record PeekedMessages(List<PeekedMessage> messages, String nextPageToken)
       @Nullable Holder holder,
       String place,
       @Nullable FailedAttempt failure,
-      KeyState details,
+      UniqueKeyState details,
       long idleMillis,
       Links links) {
 
@@ -69,7 +69,7 @@ public record PeekedMessages(List<PeekedMessage> messages, String nextPageToken)
           holder,
           place,
           /* failure= */ null,
-          details instanceof KeyState.Progress ? KeyState.NONE : details,
+          details instanceof UniqueKeyState.Progress ? UniqueKeyState.NONE : details,
           idleMillis,
           links);
     }

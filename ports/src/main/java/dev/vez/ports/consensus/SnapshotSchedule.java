@@ -28,7 +28,7 @@ public final class SnapshotSchedule {
   private long last;
   private long bytes;
   private long dueAt;
-  private boolean underWay;
+  private boolean isInProgress;
 
   /** The first snapshot is taken this many entries or bytes earlier. */
   private long entriesHeadStart;
@@ -71,10 +71,10 @@ public final class SnapshotSchedule {
     long entries = index - last;
     boolean isDue = entries >= entriesMax - entriesHeadStart || bytes >= bytesMax - headStart;
     boolean isOverdue = entries >= POSTPONED_MAX * entriesMax || bytes >= POSTPONED_MAX * bytesMax;
-    if (underWay || !isDue || (!isOverdue && isLogNeeded.getAsBoolean())) {
+    if (isInProgress || !isDue || (!isOverdue && isLogNeeded.getAsBoolean())) {
       return false;
     }
-    underWay = true;
+    isInProgress = true;
     dueAt = index;
     bytes = 0;
     headStart = 0;
@@ -87,7 +87,7 @@ public final class SnapshotSchedule {
    * interval.
    */
   public synchronized void ended() {
-    underWay = false;
+    isInProgress = false;
     last = Math.max(last, dueAt);
   }
 }

@@ -1,7 +1,7 @@
 package dev.vez.ports.delivery;
 
 import dev.vez.domain.message.Bytes;
-import dev.vez.domain.message.Ownership;
+import dev.vez.domain.message.RequestedTenantParser;
 import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -29,7 +29,7 @@ public record MessageContent(Bytes encoded) {
 
   private static final int HEADERS = 2;
   private static final int PAYLOAD = 3;
-  private static final int TENANT = Ownership.TENANT_FIELD;
+  private static final int TENANT = RequestedTenantParser.TENANT_FIELD;
   private static final int LIMITS = 12;
   private static final int LANE = 13;
   private static final int TYPE = 16;

@@ -3,7 +3,7 @@ package dev.vez.ports.result;
 import dev.vez.domain.config.Target;
 import dev.vez.domain.id.GroupId;
 import dev.vez.domain.message.BacklogPart;
-import dev.vez.domain.message.KeyClaim;
+import dev.vez.domain.message.UniqueKeyClaim;
 
 /** Why a request was rejected. Texts are for users and never contain payloads or keys. */
 public sealed interface Rejection {
@@ -112,7 +112,8 @@ public sealed interface Rejection {
    *
    * @param rejected what the publish would have created
    */
-  record UniqueKeyConflict(KeyClaim claim, KeyClaim.Kind rejected) implements Rejection {}
+  record UniqueKeyConflict(UniqueKeyClaim claim, UniqueKeyClaim.Kind rejected)
+      implements Rejection {}
 
   /**
    * A node cannot become the leader yet. Nothing was changed.

@@ -2,9 +2,9 @@ package dev.vez.simulation.cluster;
 
 import dev.vez.domain.id.GroupId;
 import dev.vez.domain.record.FenceRecord;
-import dev.vez.engine.Engine;
+import dev.vez.engine.GroupServices;
 import dev.vez.ports.api.Route;
-import dev.vez.ports.consensus.ConsensusGroup;
+import dev.vez.ports.consensus.ReplicatedLog;
 import dev.vez.ports.result.Result;
 import dev.vez.simulation.audit.Event;
 import dev.vez.simulation.audit.Invariant;
@@ -96,13 +96,14 @@ public final class DefaultOutage {
   }
 
   private void commit(GroupId group, SimulatedNode node) {
-    node.engine(group)
+    node.services(group)
         .ifPresent(
-            engine ->
+            services ->
                 world.listen(
                     node.router()
                         .callHere(
-                            new Route.ToGroup(group.name()), _ -> engine.group().catalogueIndex()),
+                            new Route.ToGroup(group.name()),
+                            _ -> services.group().catalogueIndex()),
                     result -> {
                       if (result instanceof Result.Accepted<Long>) {
                         waiting.remove(group);
@@ -117,12 +118,12 @@ public final class DefaultOutage {
     Set<Long> running = new HashSet<>();
     Set<Long> atFence = new HashSet<>();
     for (SimulatedNode node : connected) {
-      Engine engine = node.engine(group).orElse(null);
-      ConsensusGroup member = engine == null ? null : engine.group().replica().consensus();
-      if (engine != null && member != null && !member.view().voters().isEmpty()) {
+      GroupServices services = node.services(group).orElse(null);
+      ReplicatedLog member = services == null ? null : services.group().replica().consensus();
+      if (services != null && member != null && !member.view().voters().isEmpty()) {
         configurations.add(member.view().voters());
         running.add((long) node.id());
-        if (engine.group().catalogue().directory().index() >= fence.index()) {
+        if (services.group().catalogue().directory().index() >= fence.index()) {
           atFence.add((long) node.id());
         }
       }
@@ -139,17 +140,17 @@ public final class DefaultOutage {
     StringBuilder text =
         new StringBuilder(group.name() + " with " + world.groups().fence(group.number()));
     for (SimulatedNode node : connected) {
-      node.engine(group)
+      node.services(group)
           .ifPresent(
-              engine ->
+              services ->
                   text.append(
                       "; node %d: %s, directory %d, %s"
                           .formatted(
                               node.id(),
-                              engine.status(),
-                              engine.group().catalogue().directory().index(),
-                              Optional.ofNullable(engine.group().replica().consensus())
-                                  .map(ConsensusGroup::view)
+                              services.status(),
+                              services.group().catalogue().directory().index(),
+                              Optional.ofNullable(services.group().replica().consensus())
+                                  .map(ReplicatedLog::view)
                                   .orElse(null))));
     }
     return text.toString();

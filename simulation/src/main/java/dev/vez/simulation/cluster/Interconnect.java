@@ -5,11 +5,11 @@ import dev.vez.domain.record.MemberRecord;
 import dev.vez.domain.record.NamedGroup;
 import dev.vez.domain.record.Placement;
 import dev.vez.engine.cluster.membership.JoinClient;
-import dev.vez.ports.consensus.ConsensusGroup;
-import dev.vez.ports.consensus.ConsensusGroupFactory;
 import dev.vez.ports.consensus.GroupMember;
 import dev.vez.ports.consensus.Incarnation;
 import dev.vez.ports.consensus.MembershipChange;
+import dev.vez.ports.consensus.ReplicatedLog;
+import dev.vez.ports.consensus.ReplicatedLogFactory;
 import dev.vez.ports.peers.PeerService;
 import dev.vez.ports.peers.PeerTransport;
 import dev.vez.ports.storage.AppliedPosition;
@@ -53,7 +53,7 @@ final class Interconnect implements Replication {
   private final Map<Integer, RaftNetwork> networks = new TreeMap<>();
 
   /** The members of {@code default}, by node. */
-  private final Map<Integer, ConsensusGroup> opened = new HashMap<>();
+  private final Map<Integer, ReplicatedLog> opened = new HashMap<>();
 
   private List<SimulatedNode> nodes = List.of();
 
@@ -68,12 +68,12 @@ final class Interconnect implements Replication {
   }
 
   @Override
-  public ConsensusGroupFactory node(int nodeId, IntPredicate hasRoom) {
-    return new ConsensusGroupFactory() {
+  public ReplicatedLogFactory node(int nodeId, IntPredicate hasRoom) {
+    return new ReplicatedLogFactory() {
       @Override
-      public ConsensusGroup open(int group, AppliedPosition applied, Incarnation incarnation) {
+      public ReplicatedLog open(int group, AppliedPosition applied, Incarnation incarnation) {
         // Without calls between nodes, no node can join later, so all of them found the cluster.
-        ConsensusGroup member =
+        ReplicatedLog member =
             networkOf(group)
                 .node(nodeId, hasRoom)
                 .open(group, applied, peers == null ? new Incarnation(1, members) : incarnation);
@@ -205,7 +205,7 @@ final class Interconnect implements Replication {
   String describe() {
     StringBuilder text = new StringBuilder();
     for (SimulatedNode node : nodes) {
-      ConsensusGroup member = opened.get(node.id());
+      ReplicatedLog member = opened.get(node.id());
       text.append("; node ").append(node.id()).append(": ");
       text.append(member == null ? "down" : member.view());
       text.append(node.isServing(GroupId.DEFAULT) ? ", serving" : "");
@@ -249,7 +249,7 @@ final class Interconnect implements Replication {
 
   private void transfer(int to) {
     GroupId group = anyGroup();
-    ConsensusGroup leader = group.isDefault() ? leader() : leaderOf(group);
+    ReplicatedLog leader = group.isDefault() ? leader() : leaderOf(group);
     if (leader != null) {
       world.faults().count(FaultKind.TRANSFER);
       world.listen(leader.transferLeadership(to), _ -> {});
@@ -258,7 +258,7 @@ final class Interconnect implements Replication {
 
   /** Removes a member from the group, or adds one that was removed. */
   private void changeMembers() {
-    ConsensusGroup leader = leader();
+    ReplicatedLog leader = leader();
     if (leader == null) {
       return;
     }
@@ -289,7 +289,7 @@ final class Interconnect implements Replication {
     world.listen(leader.changeMembers(change), _ -> {});
   }
 
-  private @Nullable MembershipChange restoring(ConsensusGroup leader) {
+  private @Nullable MembershipChange restoring(ReplicatedLog leader) {
     List<GroupMember> missing = new ArrayList<>(members);
     missing.removeAll(leader.view().members());
     return missing.isEmpty() ? null : new MembershipChange.AddVoter(chance().any(missing));
@@ -306,16 +306,16 @@ final class Interconnect implements Replication {
   }
 
   private void check() {
-    ConsensusGroup leader = leader();
+    ReplicatedLog leader = leader();
     MembershipChange change = leader == null ? null : restoring(leader);
     if (leader != null && change != null && (world.faults().areOver() || chance().percent(20))) {
       world.listen(leader.changeMembers(change), _ -> {});
     }
   }
 
-  private @Nullable ConsensusGroup leader() {
+  private @Nullable ReplicatedLog leader() {
     for (SimulatedNode node : nodes) {
-      ConsensusGroup member = opened.get(node.id());
+      ReplicatedLog member = opened.get(node.id());
       if (member != null
           && node.isLeader(GroupId.DEFAULT)
           && member.view().leaderNodeId() == node.id()) {
@@ -325,12 +325,12 @@ final class Interconnect implements Replication {
     return null;
   }
 
-  private @Nullable ConsensusGroup leaderOf(GroupId group) {
+  private @Nullable ReplicatedLog leaderOf(GroupId group) {
     return nodes.stream()
         .filter(node -> node.isLeader(group))
         .findFirst()
-        .flatMap(node -> node.engine(group))
-        .map(engine -> engine.group().replica().consensus())
+        .flatMap(node -> node.services(group))
+        .map(services -> services.group().replica().consensus())
         .orElse(null);
   }
 

@@ -1,13 +1,13 @@
 package dev.vez.simulation.consensus;
 
 import dev.vez.ports.consensus.ChangeResult;
-import dev.vez.ports.consensus.ConsensusGroup;
 import dev.vez.ports.consensus.ConsensusListener;
 import dev.vez.ports.consensus.GroupMember;
 import dev.vez.ports.consensus.GroupMember.Role;
 import dev.vez.ports.consensus.GroupView;
 import dev.vez.ports.consensus.MembershipChange;
 import dev.vez.ports.consensus.ProposalResult;
+import dev.vez.ports.consensus.ReplicatedLog;
 import dev.vez.ports.storage.AppliedPosition;
 import dev.vez.simulation.world.SeededRandom;
 import java.util.Comparator;
@@ -21,7 +21,7 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** One run of one member: votes, stands for election and follows a leader. */
-final class RaftMember implements ConsensusGroup {
+final class RaftMember implements ReplicatedLog {
 
   /** Time after which a lost message is detected. */
   static final long RETRY_MICROS = 300_000;
@@ -122,7 +122,7 @@ final class RaftMember implements ConsensusGroup {
 
   @Override
   public CompletionStage<ProposalResult> propose(long expectedTerm, byte[] entry) {
-    ConsensusGroup.checkEntry(entry, ENTRY_BYTES_MAX);
+    ReplicatedLog.checkEntry(entry, ENTRY_BYTES_MAX);
     return proposals.propose(expectedTerm, entry);
   }
 

@@ -2,8 +2,8 @@ package dev.vez.simulation.consensus;
 
 import dev.vez.domain.record.NamedGroup;
 import dev.vez.domain.record.Placement;
-import dev.vez.ports.consensus.ConsensusGroupFactory;
 import dev.vez.ports.consensus.GroupMember;
+import dev.vez.ports.consensus.ReplicatedLogFactory;
 import dev.vez.ports.storage.AppliedPosition;
 import dev.vez.simulation.audit.Event;
 import dev.vez.simulation.audit.Invariant;
@@ -65,7 +65,7 @@ public final class RaftNetwork {
    *
    * @param hasRoom whether the group on this node can accept another entry without blocking
    */
-  public ConsensusGroupFactory node(long nodeId, IntPredicate hasRoom) {
+  public ReplicatedLogFactory node(long nodeId, IntPredicate hasRoom) {
     return (group, applied, incarnation) -> {
       List<GroupMember> initialMembers = incarnation.founders();
       if (erased.remove(nodeId) && (!initialMembers.isEmpty() || voters().contains(nodeId))) {

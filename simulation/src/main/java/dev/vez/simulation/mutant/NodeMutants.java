@@ -3,9 +3,9 @@ package dev.vez.simulation.mutant;
 import dev.vez.domain.id.GroupId;
 import dev.vez.domain.statemachine.Proposal;
 import dev.vez.ports.consensus.ChangeResult;
-import dev.vez.ports.consensus.ConsensusGroup;
 import dev.vez.ports.consensus.MembershipChange;
 import dev.vez.ports.consensus.ProposalResult;
+import dev.vez.ports.consensus.ReplicatedLog;
 import dev.vez.ports.hooks.EnqueueHook;
 import dev.vez.ports.hooks.EnqueueHookOutput;
 import dev.vez.ports.hooks.FailureHook;
@@ -95,8 +95,8 @@ final class NodeMutants {
         });
   }
 
-  private static ConsensusGroup removingFirst(ConsensusGroup group) {
-    return new ForwardingGroup(group) {
+  private static ReplicatedLog removingFirst(ReplicatedLog group) {
+    return new ForwardingLog(group) {
       @Override
       public CompletionStage<ChangeResult> changeMembers(MembershipChange change) {
         List<Long> voters = view().voters();
@@ -106,8 +106,8 @@ final class NodeMutants {
     };
   }
 
-  private static ConsensusGroup neverCommitting(ConsensusGroup group) {
-    return new ForwardingGroup(group) {
+  private static ReplicatedLog neverCommitting(ReplicatedLog group) {
+    return new ForwardingLog(group) {
       @Override
       public CompletionStage<ProposalResult> propose(long term, byte[] entry) {
         return new CompletableFuture<>();

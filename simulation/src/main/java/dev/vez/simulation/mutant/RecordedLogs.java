@@ -4,7 +4,7 @@ import dev.vez.domain.queue.QueueStateMachine;
 import dev.vez.domain.statemachine.LogEntry;
 import dev.vez.domain.statemachine.Proposal;
 import dev.vez.engine.codec.LogEntryCodec;
-import dev.vez.ports.consensus.ConsensusGroup;
+import dev.vez.ports.consensus.ReplicatedLog;
 import dev.vez.ports.storage.AppliedPosition;
 import dev.vez.ports.storage.InMemoryStateStores;
 import dev.vez.ports.storage.StateStore;
@@ -88,11 +88,11 @@ public final class RecordedLogs {
     return index + " " + term + " " + Base64.getEncoder().encodeToString(entry);
   }
 
-  private static final class Recorder extends ForwardingGroup {
+  private static final class Recorder extends ForwardingLog {
 
     private final NavigableMap<Long, String> log;
 
-    Recorder(ConsensusGroup group, NavigableMap<Long, String> log) {
+    Recorder(ReplicatedLog group, NavigableMap<Long, String> log) {
       super(group);
       this.log = log;
     }

@@ -7,7 +7,6 @@ import dev.vez.domain.id.QueueId;
 import dev.vez.domain.message.MessageMetadata;
 import dev.vez.domain.record.GroupRecord;
 import dev.vez.domain.record.IdempotencyKeyRecord;
-import dev.vez.domain.record.KeyState;
 import dev.vez.domain.record.LaneTimerRecord;
 import dev.vez.domain.record.LeaseRecord;
 import dev.vez.domain.record.MessageRecord;
@@ -17,6 +16,7 @@ import dev.vez.domain.record.RecordKey;
 import dev.vez.domain.record.StateRecord;
 import dev.vez.domain.record.SweepTask;
 import dev.vez.domain.record.UniqueKeyRecord;
+import dev.vez.domain.record.UniqueKeyState;
 import dev.vez.ports.storage.StoreException;
 import dev.vez.simulation.audit.Invariant;
 import dev.vez.simulation.workload.Feature;
@@ -124,7 +124,7 @@ final class StoreMutants {
                 dropping(
                     it ->
                         it instanceof Mutation.Put(UniqueKeyRecord key, _)
-                            && key.state() instanceof KeyState.Outcome))
+                            && key.state() instanceof UniqueKeyState.Outcome))
             .needing(Feature.RESULTS),
         new Mutant(
                 Invariant.LANES_ADVANCE,

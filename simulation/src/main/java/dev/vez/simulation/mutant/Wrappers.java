@@ -6,10 +6,10 @@ import dev.vez.domain.statemachine.Proposal;
 import dev.vez.engine.EnginePorts;
 import dev.vez.engine.codec.LogEntryCodec;
 import dev.vez.ports.api.Messaging;
-import dev.vez.ports.consensus.ConsensusGroup;
-import dev.vez.ports.consensus.ConsensusGroupFactory;
 import dev.vez.ports.consensus.Incarnation;
 import dev.vez.ports.consensus.ProposalResult;
+import dev.vez.ports.consensus.ReplicatedLog;
+import dev.vez.ports.consensus.ReplicatedLogFactory;
 import dev.vez.ports.hooks.HookCompiler;
 import dev.vez.ports.hooks.ScriptConfig;
 import dev.vez.ports.runtime.Clock;
@@ -52,7 +52,7 @@ final class Wrappers {
 
   /** Replaces how a node opens its replicas, each time the node starts. */
   static NodeFactory library(
-      BiFunction<ConsensusGroupFactory, SeededRandom, ConsensusGroupFactory> wrap) {
+      BiFunction<ReplicatedLogFactory, SeededRandom, ReplicatedLogFactory> wrap) {
     return ports(
         (it, chance) -> {
           Library library = new Library(it.consensus(), wrap.apply(it.consensus(), chance));
@@ -61,7 +61,7 @@ final class Wrappers {
   }
 
   /** Wraps each replica, given the number of its Raft group. */
-  static NodeFactory consensus(BiFunction<ConsensusGroup, Integer, ConsensusGroup> wrap) {
+  static NodeFactory consensus(BiFunction<ReplicatedLog, Integer, ReplicatedLog> wrap) {
     return library(
         (library, _) ->
             (group, logged, incarnation) ->
@@ -82,7 +82,7 @@ final class Wrappers {
   static <C extends Command> NodeFactory proposing(Class<C> type, Function<C, Command> change) {
     return consensus(
         (group, _) ->
-            new ForwardingGroup(group) {
+            new ForwardingLog(group) {
               @Override
               public CompletionStage<ProposalResult> propose(long term, byte[] entry) {
                 return super.propose(
@@ -92,9 +92,8 @@ final class Wrappers {
   }
 
   /** Returns a replica that changes each committed entry, given its term. */
-  static ConsensusGroup applying(
-      ConsensusGroup group, BiFunction<Proposal, Long, Proposal> change) {
-    return new ForwardingGroup(group) {
+  static ReplicatedLog applying(ReplicatedLog group, BiFunction<Proposal, Long, Proposal> change) {
+    return new ForwardingLog(group) {
       @Override
       void onCommitted(long index, long term, byte[] entry) {
         super.onCommitted(
@@ -149,7 +148,7 @@ final class Wrappers {
       EnginePorts ports,
       Clock clock,
       StateStoreFactory stores,
-      ConsensusGroupFactory consensus,
+      ReplicatedLogFactory consensus,
       Function<ScriptConfig, HookCompiler> hooks) {
     return new EnginePorts(
         clock,
@@ -167,11 +166,11 @@ final class Wrappers {
   }
 
   /** Opens replicas with one factory, and deletes them with another. */
-  private record Library(ConsensusGroupFactory deleting, ConsensusGroupFactory opening)
-      implements ConsensusGroupFactory {
+  private record Library(ReplicatedLogFactory deleting, ReplicatedLogFactory opening)
+      implements ReplicatedLogFactory {
 
     @Override
-    public ConsensusGroup open(int group, AppliedPosition logged, Incarnation incarnation) {
+    public ReplicatedLog open(int group, AppliedPosition logged, Incarnation incarnation) {
       return opening.open(group, logged, incarnation);
     }
 

@@ -13,8 +13,8 @@ import dev.vez.domain.message.OnConflict;
 import dev.vez.domain.message.Recurrence;
 import dev.vez.domain.message.WorkReport;
 import dev.vez.domain.queue.stats.JobStatus;
-import dev.vez.domain.record.KeyState;
 import dev.vez.domain.record.SweepTask;
+import dev.vez.domain.record.UniqueKeyState;
 import dev.vez.ports.api.CancelRequest;
 import dev.vez.ports.api.JobKey;
 import dev.vez.ports.api.Lookup;
@@ -275,7 +275,8 @@ final class KeyedJobClient {
         node -> node.messaging().lookup(request),
         status -> {
           judge(status, calledAt);
-          if (request.waitMillis() == 0 && status.details() instanceof KeyState.Schedule schedule) {
+          if (request.waitMillis() == 0
+              && status.details() instanceof UniqueKeyState.Schedule schedule) {
             interfere(tenant, key, schedule.rule(), calledAt + status.dueInMillis() * 1_000_000);
           }
         });
@@ -294,7 +295,7 @@ final class KeyedJobClient {
       breach("A lookup does not show the ack of its message: " + status);
     } else if (!status.result().equals(isSucceeded ? reportOf(id) : Bytes.EMPTY)) {
       breach("A lookup shows a wrong result: " + status);
-    } else if (status.details() instanceof KeyState.Progress(var progress)
+    } else if (status.details() instanceof UniqueKeyState.Progress(var progress)
         && !progress.equals(reportOf(id))) {
       breach("A lookup shows the progress of another message: " + status);
     }

@@ -17,12 +17,12 @@ import dev.vez.domain.message.OnConflict;
 import dev.vez.domain.message.Place;
 import dev.vez.domain.message.Publication;
 import dev.vez.domain.message.RowKind;
-import dev.vez.domain.record.KeyState;
 import dev.vez.domain.record.Mutation;
 import dev.vez.domain.record.PayloadRecord;
 import dev.vez.domain.record.RecordKey;
 import dev.vez.domain.record.StateRecord;
 import dev.vez.domain.record.UniqueKeyRecord;
+import dev.vez.domain.record.UniqueKeyState;
 import dev.vez.ports.storage.RecordImage;
 import dev.vez.simulation.audit.Invariant;
 import dev.vez.simulation.world.CatalogueReading.Executed;
@@ -166,7 +166,7 @@ final class BatchRules {
   void restore(RecordImage image, Stream<Standing> messages) {
     for (StateRecord record : image.all(RecordKey.Type.UNIQUE_KEY)) {
       if (record instanceof UniqueKeyRecord name && name.place().kind() == RowKind.FOLLOW_UP) {
-        KeyState.Batch stored = KeyState.Batch.of(name.state());
+        UniqueKeyState.Batch stored = UniqueKeyState.Batch.of(name.state());
         Batch batch = new Batch(new QueueKey(name.queue(), name.uniqueKey()));
         batch.ended = stored.counts().plus(new BatchCounts(-stored.counts().unfinished(), 0, 0, 0));
         batch.isClosed = stored.isClosed();

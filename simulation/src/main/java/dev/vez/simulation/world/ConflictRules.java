@@ -7,13 +7,13 @@ import dev.vez.domain.command.CancelMessages;
 import dev.vez.domain.command.PublishMessages;
 import dev.vez.domain.id.MessageId;
 import dev.vez.domain.message.BatchRef;
-import dev.vez.domain.message.KeyClaim;
-import dev.vez.domain.message.KeyClaim.Kind;
 import dev.vez.domain.message.MessageTraits;
 import dev.vez.domain.message.NewMessage;
 import dev.vez.domain.message.OnConflict;
 import dev.vez.domain.message.Publication;
 import dev.vez.domain.message.RowKind;
+import dev.vez.domain.message.UniqueKeyClaim;
+import dev.vez.domain.message.UniqueKeyClaim.Kind;
 import dev.vez.domain.record.DelayedMessageRecord;
 import dev.vez.domain.record.Mutation;
 import dev.vez.domain.record.RecordKey;
@@ -43,17 +43,17 @@ import org.jspecify.annotations.Nullable;
 final class ConflictRules {
 
   /** The messages that may hold a key at some point of an entry. */
-  private record Holders(Set<KeyClaim> claims, boolean mayBeFree) {
+  private record Holders(Set<UniqueKeyClaim> claims, boolean mayBeFree) {
     static final Holders NONE = new Holders(Set.of(), true);
 
     Holders plus(Holders other) {
-      Set<KeyClaim> both = new HashSet<>(claims);
+      Set<UniqueKeyClaim> both = new HashSet<>(claims);
       both.addAll(other.claims);
       return new Holders(both, mayBeFree && other.mayBeFree);
     }
 
     Holders without(MessageId message) {
-      Set<KeyClaim> others = new HashSet<>(claims);
+      Set<UniqueKeyClaim> others = new HashSet<>(claims);
       boolean wasHolder = others.removeIf(it -> it.message().equals(message));
       return new Holders(others, mayBeFree || wasHolder);
     }
@@ -63,7 +63,7 @@ final class ConflictRules {
       return new Holders(
           claims.stream()
               .filter(it -> it.kind() == Kind.BATCH || it.kind() == Kind.CANCELLED_BATCH)
-              .map(it -> new KeyClaim(it.message(), Kind.CANCELLED_BATCH, it.batch()))
+              .map(it -> new UniqueKeyClaim(it.message(), Kind.CANCELLED_BATCH, it.batch()))
               .collect(Collectors.toSet()),
           true);
     }
@@ -296,7 +296,7 @@ final class ConflictRules {
 
   private Holders ofSchedule(DelayedMessageRecord row) {
     return new Holders(
-        Set.of(new KeyClaim(row.message().id(), Kind.SCHEDULE, null)),
+        Set.of(new UniqueKeyClaim(row.message().id(), Kind.SCHEDULE, null)),
         stops.mayCancel(row.queue(), row.tenant()));
   }
 
@@ -331,26 +331,26 @@ final class ConflictRules {
             || (batches.isCancelledFollowUp(id) && entry.now(id) == null));
   }
 
-  private Set<KeyClaim> claimsOfFollowUp(MessageId id, @Nullable BatchRef outer) {
-    Set<KeyClaim> claims = new HashSet<>();
+  private Set<UniqueKeyClaim> claimsOfFollowUp(MessageId id, @Nullable BatchRef outer) {
+    Set<UniqueKeyClaim> claims = new HashSet<>();
     if (!batches.wasCancelledFollowUp(id) && !batches.staysCancelled(outer)) {
-      claims.add(new KeyClaim(id, Kind.BATCH, outer));
+      claims.add(new UniqueKeyClaim(id, Kind.BATCH, outer));
     }
     if (batches.isCancelledFollowUp(id) || batches.isCancelled(outer)) {
-      claims.add(new KeyClaim(id, Kind.CANCELLED_BATCH, outer));
+      claims.add(new UniqueKeyClaim(id, Kind.CANCELLED_BATCH, outer));
     }
     return claims;
   }
 
-  private static KeyClaim claimOf(Standing job) {
-    return new KeyClaim(
+  private static UniqueKeyClaim claimOf(Standing job) {
+    return new UniqueKeyClaim(
         job.message().id(),
         job.traits().counts() == null ? Kind.MESSAGE : Kind.BATCH,
         job.traits().batch());
   }
 
-  private static KeyClaim claimOf(NewMessage message) {
-    return new KeyClaim(message.id(), kindOf(message), message.publication().batch());
+  private static UniqueKeyClaim claimOf(NewMessage message) {
+    return new UniqueKeyClaim(message.id(), kindOf(message), message.publication().batch());
   }
 
   private static Kind kindOf(NewMessage message) {

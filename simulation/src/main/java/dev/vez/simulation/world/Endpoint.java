@@ -2,7 +2,7 @@ package dev.vez.simulation.world;
 
 import dev.vez.domain.id.GroupId;
 import dev.vez.domain.record.NamedGroup;
-import dev.vez.engine.Engine;
+import dev.vez.engine.GroupServices;
 import dev.vez.ports.api.ClusterAdmin;
 import dev.vez.ports.api.ConfigAdmin;
 import dev.vez.ports.api.GroupAdmin;
@@ -61,22 +61,22 @@ public record Endpoint(World world, SimulatedNode host, Route route) {
 
   /** Returns the API for administrators. */
   public QueueAdmin admin() {
-    return relayed(QueueAdmin.class, (_, engine) -> engine.admin());
+    return relayed(QueueAdmin.class, (_, services) -> services.admin());
   }
 
   /** Returns the API for repairing queues. */
   public QueueMaintenance maintenance() {
-    return relayed(QueueMaintenance.class, (_, engine) -> engine.maintenance());
+    return relayed(QueueMaintenance.class, (_, services) -> services.maintenance());
   }
 
   /** Returns the API for settings. */
   public SettingsAdmin settings() {
-    return relayed(SettingsAdmin.class, (_, engine) -> engine.settings());
+    return relayed(SettingsAdmin.class, (_, services) -> services.settings());
   }
 
   /** Returns the API for the runtime configuration. */
   public ConfigAdmin config() {
-    return relayed(ConfigAdmin.class, (_, engine) -> engine.config());
+    return relayed(ConfigAdmin.class, (_, services) -> services.config());
   }
 
   /** Returns the API for Raft groups. The route must lead to {@code default}. */
@@ -89,7 +89,7 @@ public record Endpoint(World world, SimulatedNode host, Route route) {
     return relayed(ClusterAdmin.class, (node, _) -> node.broker().clusterAdmin().orElseThrow());
   }
 
-  private <S> S relayed(Class<S> type, BiFunction<SimulatedNode, Engine, S> service) {
+  private <S> S relayed(Class<S> type, BiFunction<SimulatedNode, GroupServices, S> service) {
     PeerTransport peers = host.peers();
     return peers == null && !host.router().hasGroups()
         ? local(type, service, host, GroupId.DEFAULT)
@@ -116,11 +116,11 @@ public record Endpoint(World world, SimulatedNode host, Route route) {
   /** A node without a replica rejects all calls. */
   private static <S> S local(
       Class<S> type,
-      BiFunction<SimulatedNode, Engine, S> service,
+      BiFunction<SimulatedNode, GroupServices, S> service,
       SimulatedNode node,
       GroupId group) {
-    return node.engine(group)
-        .map(engine -> service.apply(node, engine))
+    return node.services(group)
+        .map(services -> service.apply(node, services))
         .orElseGet(
             () ->
                 type.cast(

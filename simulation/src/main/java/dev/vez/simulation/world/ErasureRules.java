@@ -8,7 +8,7 @@ import dev.vez.domain.command.Command;
 import dev.vez.domain.command.PauseDeliveries;
 import dev.vez.domain.command.PublishMessages;
 import dev.vez.domain.message.NewMessage;
-import dev.vez.domain.record.Erasure;
+import dev.vez.domain.record.ErasureProgress;
 import dev.vez.domain.record.GroupRecord;
 import dev.vez.domain.record.Mutation;
 import dev.vez.domain.record.StateRecord;
@@ -39,7 +39,7 @@ final class ErasureRules {
   /** Saves the work of searching records in runs without erasures. */
   private boolean hasLeaving;
 
-  private @Nullable Erasure running;
+  private @Nullable ErasureProgress running;
 
   /** Starts from the contents of a store, and returns what the other rules may see of them. */
   RecordImage reopened(RecordImage image) {
@@ -93,7 +93,7 @@ final class ErasureRules {
 
   /** Scans the whole store if the entry has ended an erasure. */
   List<Misstep> check(StoreWrite write, Supplier<RecordImage> store) {
-    Erasure earlier = running;
+    ErasureProgress earlier = running;
     for (Mutation mutation : write.mutations()) {
       if (mutation instanceof Mutation.Put(GroupRecord group, _)) {
         running = group.erasure();

@@ -3,8 +3,8 @@ package dev.vez.simulation.world;
 import dev.vez.domain.id.LeaseId;
 import dev.vez.domain.id.MessageId;
 import dev.vez.domain.message.Bytes;
-import dev.vez.domain.message.KeyClaim;
-import dev.vez.domain.message.KeyClaim.Kind;
+import dev.vez.domain.message.UniqueKeyClaim;
+import dev.vez.domain.message.UniqueKeyClaim.Kind;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -27,9 +27,9 @@ public final class ExpectedAnswers {
    * @param mayBeSkipped whether there was a reason to skip it
    */
   public record Publish(
-      KeyClaim own,
+      UniqueKeyClaim own,
       boolean isStored,
-      Set<KeyClaim> holders,
+      Set<UniqueKeyClaim> holders,
       boolean mayBeFree,
       boolean mayBeSkipped) {
     public Kind kind() {
@@ -37,7 +37,7 @@ public final class ExpectedAnswers {
     }
 
     /** Whether the message may skip or replace a holder, if it asks to. */
-    public boolean mayResolve(KeyClaim holder) {
+    public boolean mayResolve(UniqueKeyClaim holder) {
       return mayYield(holder, own);
     }
   }
@@ -56,7 +56,7 @@ public final class ExpectedAnswers {
   ExpectedAnswers() {}
 
   /** Whether a holder can be replaced by a rival, or cause the rival to be skipped. */
-  static boolean mayYield(KeyClaim holder, KeyClaim rival) {
+  static boolean mayYield(UniqueKeyClaim holder, UniqueKeyClaim rival) {
     return holder.kind() == rival.kind()
         && (rival.batch() == null || rival.batch().equals(holder.batch()));
   }

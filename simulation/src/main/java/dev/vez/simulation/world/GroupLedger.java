@@ -1,6 +1,6 @@
 package dev.vez.simulation.world;
 
-import dev.vez.domain.catalogue.NameOwners;
+import dev.vez.domain.catalogue.GroupOwnership;
 import dev.vez.domain.config.Target;
 import dev.vez.domain.id.GroupId;
 import dev.vez.domain.record.CatalogueRecord;
@@ -134,8 +134,8 @@ public final class GroupLedger {
     }
   }
 
-  private NameOwners owners() {
-    return new NameOwners(directory().groups());
+  private GroupOwnership owners() {
+    return new GroupOwnership(directory().groups());
   }
 
   private Map<RecordKey, StateRecord> recordsOf(int group) {

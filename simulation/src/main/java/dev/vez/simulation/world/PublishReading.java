@@ -9,12 +9,12 @@ import dev.vez.domain.id.QueueId;
 import dev.vez.domain.message.Bytes;
 import dev.vez.domain.message.NewMessage;
 import dev.vez.domain.message.Publication;
-import dev.vez.domain.record.KeyState;
 import dev.vez.domain.record.LaneMessageRecord;
 import dev.vez.domain.record.LeaseRecord;
 import dev.vez.domain.record.MessageRecord;
 import dev.vez.domain.record.Mutation;
 import dev.vez.domain.record.PayloadRecord;
+import dev.vez.domain.record.UniqueKeyState;
 import dev.vez.simulation.world.CatalogueReading.Executed;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -87,7 +87,7 @@ final class PublishReading {
           NewMessage run = answer.run();
           if (run != null && placed.contains(run.id())) {
             accepted.put(run.id(), run);
-            runKeys.put(run.id(), KeyState.Schedule.runKeyOf(answer.uniqueKey()));
+            runKeys.put(run.id(), UniqueKeyState.Schedule.runKeyOf(answer.uniqueKey()));
           }
         }
       } else if (each.command() instanceof CancelMessages(var queue, var cancelledKeys)) {
@@ -123,6 +123,8 @@ final class PublishReading {
   boolean mayCancelRun(@Nullable QueueKey run) {
     return Stream.concat(keys.keySet().stream(), runNow.stream())
         .anyMatch(
-            it -> new QueueKey(it.queue(), KeyState.Schedule.runKeyOf(it.uniqueKey())).equals(run));
+            it ->
+                new QueueKey(it.queue(), UniqueKeyState.Schedule.runKeyOf(it.uniqueKey()))
+                    .equals(run));
   }
 }

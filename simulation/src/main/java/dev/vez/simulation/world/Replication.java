@@ -1,7 +1,7 @@
 package dev.vez.simulation.world;
 
-import dev.vez.engine.standalone.StandaloneConsensusGroup;
-import dev.vez.ports.consensus.ConsensusGroupFactory;
+import dev.vez.engine.standalone.StandaloneLog;
+import dev.vez.ports.consensus.ReplicatedLogFactory;
 import dev.vez.ports.peers.PeerService;
 import dev.vez.ports.peers.PeerTransport;
 import java.util.function.IntPredicate;
@@ -14,8 +14,8 @@ public interface Replication {
   Replication NONE =
       new Replication() {
         @Override
-        public ConsensusGroupFactory node(int nodeId, IntPredicate hasRoom) {
-          return (group, applied, members) -> new StandaloneConsensusGroup(applied);
+        public ReplicatedLogFactory node(int nodeId, IntPredicate hasRoom) {
+          return (group, applied, members) -> new StandaloneLog(applied);
         }
 
         @Override
@@ -27,7 +27,7 @@ public interface Replication {
    *
    * @param hasRoom whether the given group on this node can accept another entry without blocking
    */
-  ConsensusGroupFactory node(int nodeId, IntPredicate hasRoom);
+  ReplicatedLogFactory node(int nodeId, IntPredicate hasRoom);
 
   /** An incarnation of a node has ended. */
   void crash(int nodeId);

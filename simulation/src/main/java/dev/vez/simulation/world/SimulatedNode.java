@@ -5,9 +5,9 @@ import dev.vez.domain.queue.QueueStateMachine;
 import dev.vez.domain.record.MemberRecord;
 import dev.vez.domain.statemachine.LogEntry;
 import dev.vez.domain.statemachine.UnsupportedMachineVersionException;
-import dev.vez.engine.Engine;
 import dev.vez.engine.EngineOptions;
 import dev.vez.engine.EnginePorts;
+import dev.vez.engine.GroupServices;
 import dev.vez.engine.access.AccessOptions;
 import dev.vez.engine.access.ClientAccess;
 import dev.vez.engine.access.TokenHash;
@@ -17,9 +17,9 @@ import dev.vez.engine.node.Node;
 import dev.vez.engine.standalone.RestoredState;
 import dev.vez.ports.api.CallRouter;
 import dev.vez.ports.api.Messaging;
-import dev.vez.ports.consensus.ConsensusGroup;
-import dev.vez.ports.consensus.ConsensusGroupFactory;
 import dev.vez.ports.consensus.Incarnation;
+import dev.vez.ports.consensus.ReplicatedLog;
+import dev.vez.ports.consensus.ReplicatedLogFactory;
 import dev.vez.ports.peers.PeerTransport;
 import dev.vez.ports.runtime.FakeCronParser;
 import dev.vez.ports.runtime.VirtualProcess;
@@ -74,7 +74,7 @@ public final class SimulatedNode {
       FaultyStores stores,
       NodeThreads threads,
       Node broker,
-      Map<Engine, Messaging> messaging,
+      Map<GroupServices, Messaging> messaging,
       ClientAccess access) {}
 
   private final World world;
@@ -138,7 +138,7 @@ public final class SimulatedNode {
 
   /** Whether the node considers itself the leader, even if it does not accept calls yet. */
   public boolean isLeader(GroupId group) {
-    return !dying && engine(group).filter(Engine::isLeading).isPresent();
+    return !dying && services(group).filter(GroupServices::isLeading).isPresent();
   }
 
   /** Whether the node accepts calls. */
@@ -156,8 +156,8 @@ public final class SimulatedNode {
   }
 
   /** Returns the engine of a group; empty if the node is down or has no replica. */
-  public Optional<Engine> engine(GroupId group) {
-    return life == null ? Optional.empty() : life.broker().engine(group);
+  public Optional<GroupServices> services(GroupId group) {
+    return life == null ? Optional.empty() : life.broker().services(group);
   }
 
   /** Whether the node's disk has a store of a group. */
@@ -175,10 +175,10 @@ public final class SimulatedNode {
     return setup.newestMachineVersion().getAsInt();
   }
 
-  Messaging messaging(Engine engine) {
+  Messaging messaging(GroupServices services) {
     return current()
         .messaging()
-        .computeIfAbsent(engine, _ -> setup.fittings().fit(engine.messaging(), world.chance()));
+        .computeIfAbsent(services, _ -> setup.fittings().fit(services.messaging(), world.chance()));
   }
 
   @Nullable PeerTransport peers() {
@@ -393,8 +393,8 @@ public final class SimulatedNode {
     }
   }
 
-  private ConsensusGroupFactory consensus(NodeThreads threads) {
-    ConsensusGroupFactory library =
+  private ReplicatedLogFactory consensus(NodeThreads threads) {
+    ReplicatedLogFactory library =
         setup
             .replication()
             .node(
@@ -402,10 +402,10 @@ public final class SimulatedNode {
                 group ->
                     // One less than the limit, so that the simulated library never blocks.
                     threads.waitingIn(group) + 1 < setup.options().group().unappliedEntriesMax());
-    return new ConsensusGroupFactory() {
+    return new ReplicatedLogFactory() {
       @Override
-      public ConsensusGroup open(int group, AppliedPosition applied, Incarnation incarnation) {
-        return new WatchedGroup(
+      public ReplicatedLog open(int group, AppliedPosition applied, Incarnation incarnation) {
+        return new WatchedLog(
             library.open(group, applied, incarnation), world.of(group).logWatch());
       }
 

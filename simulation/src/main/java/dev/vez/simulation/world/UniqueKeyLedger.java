@@ -17,7 +17,6 @@ import dev.vez.domain.record.DeclaredSchedulesRecord;
 import dev.vez.domain.record.DelayedMessageRecord;
 import dev.vez.domain.record.FlowRecord;
 import dev.vez.domain.record.GroupRecord;
-import dev.vez.domain.record.KeyState;
 import dev.vez.domain.record.LaneMessageRecord;
 import dev.vez.domain.record.LeaseRecord;
 import dev.vez.domain.record.MessageRecord;
@@ -28,6 +27,7 @@ import dev.vez.domain.record.RecordKey;
 import dev.vez.domain.record.StateRecord;
 import dev.vez.domain.record.Sweep;
 import dev.vez.domain.record.UniqueKeyRecord;
+import dev.vez.domain.record.UniqueKeyState;
 import dev.vez.domain.statemachine.MachineVersion;
 import dev.vez.ports.storage.RecordImage;
 import dev.vez.simulation.audit.Event.Misstep;
@@ -99,7 +99,8 @@ final class UniqueKeyLedger {
       case DeclaredSchedulesRecord(var queue, var keys) -> declared.put(queue, keys);
       case GroupRecord group -> clockOffsetMillis = group.clockOffsetMillis();
       case UniqueKeyRecord run
-          when messages.containsKey(run.message()) && KeyState.Schedule.isRunKey(run.uniqueKey()) ->
+          when messages.containsKey(run.message())
+              && UniqueKeyState.Schedule.isRunKey(run.uniqueKey()) ->
           lastRuns.put(
               run.key(),
               new RecordKey.OfPayload(
@@ -208,7 +209,7 @@ final class UniqueKeyLedger {
   }
 
   private static @Nullable Plan planOf(@Nullable UniqueKeyRecord name) {
-    return name != null && name.state() instanceof KeyState.Schedule it
+    return name != null && name.state() instanceof UniqueKeyState.Schedule it
         ? new Plan(name.message(), it.rule(), it.dueMicros(), it.isPaused(), it.requestedMicros())
         : null;
   }
@@ -318,7 +319,9 @@ final class UniqueKeyLedger {
     private long delayMillis(RecordKey key, Recurrence rule, long firstDelayMillis) {
       UniqueKeyRecord name = names.get(key);
       long lastMillis =
-          name != null && name.state() instanceof KeyState.Schedule it ? it.runs().lastMillis() : 0;
+          name != null && name.state() instanceof UniqueKeyState.Schedule it
+              ? it.runs().lastMillis()
+              : 0;
       long sinceMillis = Math.max(0, nowMicros / 1_000 + clockOffsetMillis - lastMillis);
       return lastMillis == 0 || !rule.isInterval()
           ? firstDelayMillis
@@ -348,7 +351,7 @@ final class UniqueKeyLedger {
 
     private static RecordKey runKeyOf(RecordKey.OfUniqueKey schedule) {
       return new RecordKey.OfUniqueKey(
-          schedule.queue(), KeyState.Schedule.runKeyOf(schedule.uniqueKey()));
+          schedule.queue(), UniqueKeyState.Schedule.runKeyOf(schedule.uniqueKey()));
     }
 
     private void run(RecordKey.OfUniqueKey key, RunSchedules.Answer answer) {
@@ -429,7 +432,7 @@ final class UniqueKeyLedger {
       }
       if (earlier != null
           && !deleted.contains(key.queue())
-          && !KeyState.Schedule.isRunKey(key.uniqueKey())
+          && !UniqueKeyState.Schedule.isRunKey(key.uniqueKey())
           && !ledger.mayHaveRegained(key.uniqueKey())) {
         judgeOutcome(earlier, now);
       }
@@ -444,14 +447,14 @@ final class UniqueKeyLedger {
       long keepMicros = message == null ? 0 : message.traits().keepMillis() * 1_000;
       if (now != null && !isSame) {
         misstep(Invariant.OUTCOME_KEPT, "an older message has taken the name of " + earlier);
-      } else if (earlier.state() instanceof KeyState.Outcome) {
+      } else if (earlier.state() instanceof UniqueKeyState.Outcome) {
         if (now == null ? nowMicros < earlier.place().micros() : !now.equals(earlier)) {
           misstep(Invariant.OUTCOME_KEPT, "an outcome has changed from " + earlier + " to " + now);
         }
       } else if (message != null && keepMicros > 0) {
         boolean hasEnded =
             !payloads.contains(new RecordKey.OfPayload(earlier.queue(), message.published()));
-        boolean isKept = now != null && now.state() instanceof KeyState.Outcome;
+        boolean isKept = now != null && now.state() instanceof UniqueKeyState.Outcome;
         if (now == null
             || (hasEnded && !isKept)
             || (isKept && now.place().micros() != nowMicros + keepMicros)) {

@@ -1,6 +1,6 @@
 package dev.vez.simulation.consensus;
 
-import dev.vez.ports.consensus.ConsensusGroupFactory;
+import dev.vez.ports.consensus.ReplicatedLogFactory;
 import dev.vez.ports.runtime.VirtualScheduler;
 import dev.vez.simulation.audit.Event;
 import dev.vez.simulation.world.FaultRates;
@@ -35,7 +35,7 @@ final class ConsensusWorld {
     }
   }
 
-  ConsensusGroupFactory node(long nodeId) {
+  ReplicatedLogFactory node(long nodeId) {
     return network.node(nodeId, _ -> true);
   }
 

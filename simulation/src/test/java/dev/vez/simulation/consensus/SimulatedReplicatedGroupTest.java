@@ -1,7 +1,7 @@
 package dev.vez.simulation.consensus;
 
-import dev.vez.ports.consensus.ConsensusGroupFactory;
 import dev.vez.ports.consensus.ReplicatedGroupContract;
+import dev.vez.ports.consensus.ReplicatedLogFactory;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
@@ -17,14 +17,14 @@ class SimulatedReplicatedGroupTest extends ReplicatedGroupContract {
   private static final ConsensusRates RATES =
       new ConsensusRates(5_000, 0, 0, 0, 0, SNAPSHOT_ENTRIES, 0);
 
-  private final Map<Long, ConsensusGroupFactory> nodes = new HashMap<>();
+  private final Map<Long, ReplicatedLogFactory> nodes = new HashMap<>();
 
   @TempDir private Path folder;
 
   private @Nullable ConsensusWorld world;
 
   @Override
-  protected ConsensusGroupFactory open(long nodeId) {
+  protected ReplicatedLogFactory open(long nodeId) {
     return nodes.computeIfAbsent(nodeId, id -> world().node(id));
   }
 

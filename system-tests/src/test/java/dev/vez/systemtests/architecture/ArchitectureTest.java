@@ -56,7 +56,7 @@ class ArchitectureTest {
   @Test
   void shouldSeeTheModules() {
     assertThat(CLASSES.contain("dev.vez.domain.id.QueueId")).isTrue();
-    assertThat(CLASSES.contain("dev.vez.ports.consensus.ConsensusGroup")).isTrue();
+    assertThat(CLASSES.contain("dev.vez.ports.consensus.ReplicatedLog")).isTrue();
     assertThat(CLASSES.contain("dev.vez.app.server.VezServer")).isTrue();
     assertThat(CLASSES.contain("dev.vez.cli.Vez")).isTrue();
   }

@@ -179,9 +179,9 @@ final class HttpAttackIT {
     }
 
     try (ApiClient client = new ApiClient(broker)) {
-      callPatiently(client, CREATE_QUEUE, "{'name': 'jobs'}");
-      callPatiently(client, PUBLISH, "{'queue': 'jobs', 'messages': [{}]}");
-      String stats = callPatiently(client, GET_STATS, "{'queue': 'jobs'}");
+      callWithRetries(client, CREATE_QUEUE, "{'name': 'jobs'}");
+      callWithRetries(client, PUBLISH, "{'queue': 'jobs', 'messages': [{}]}");
+      String stats = callWithRetries(client, GET_STATS, "{'queue': 'jobs'}");
       assertThat(stats).contains("\"depth\":\"1\"");
     }
   }
@@ -190,7 +190,7 @@ final class HttpAttackIT {
    * Repeats a call while it is rejected for lack of memory. The limit applies to the address that
    * all these clients share, until the broker has also rejected some of the incomplete requests.
    */
-  private static String callPatiently(ApiClient client, String method, String json)
+  private static String callWithRetries(ApiClient client, String method, String json)
       throws IOException, InterruptedException {
     HttpResponse<String> response = client.post(method, json);
     while (response.statusCode() == 429) {

@@ -10,7 +10,7 @@ import dev.vez.adapters.grpc.codec.RelayedCaller;
 import dev.vez.adapters.grpc.peers.GrpcPeerTransport;
 import dev.vez.adapters.grpc.peers.VersionHandshake;
 import dev.vez.adapters.grpc.server.CallLimits;
-import dev.vez.app.runtime.ThisProgram;
+import dev.vez.app.runtime.CurrentVersion;
 import dev.vez.app.server.StartFailure;
 import dev.vez.app.tls.CertificateAuthority;
 import dev.vez.app.tls.GeneratedSecret;
@@ -236,7 +236,7 @@ final class NodeTlsIT {
     return NettyChannelBuilder.forAddress("localhost", port)
         .intercept(
             MetadataUtils.newAttachHeadersInterceptor(
-                new VersionHandshake(ThisProgram.VERSION).headers()))
+                new VersionHandshake(CurrentVersion.VERSION).headers()))
         // Java only resumes sessions with a known port.
         .overrideAuthority("node.vez:" + port)
         .sslContext(
@@ -293,7 +293,7 @@ final class NodeTlsIT {
     MemberRecord member =
         new MemberRecord(node, "folder", "n:5556", "n:5555", MemberRecord.Role.VOTER);
     try (GrpcPeerTransport peers =
-        new GrpcPeerTransport(certificate(certified), ThisProgram.VERSION)) {
+        new GrpcPeerTransport(certificate(certified), CurrentVersion.VERSION)) {
       // The other library, so that the node never becomes a member.
       return join(
           JoinClient.ask(peers, "127.0.0.1:" + port, member, "ratis", MachineVersion.NEWEST));

@@ -39,7 +39,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  * Tests the status codes of {@code fila.v1}: one test for each row of the table that applies to a
  * standalone broker without authentication, in the order of the table. UNAVAILABLE occurs on nodes
  * that stop or fail: see DrainTest and RejectionStatusTest of the gRPC adapter and
- * GroupReplicaFailureTest of the engine.
+ * ReplicatedStateMachineFailureTest of the engine.
  */
 @Timeout(120)
 final class StatusTableIT {

@@ -12,7 +12,7 @@ final class TrustingAll extends X509ExtendedTrustManager {
   public void checkClientTrusted(X509Certificate[] chain, String type) {}
 
   @Override
-  public void checkClientTrusted(X509Certificate[] chain, String type, SSLEngine engine) {}
+  public void checkClientTrusted(X509Certificate[] chain, String type, SSLEngine services) {}
 
   @Override
   public void checkClientTrusted(X509Certificate[] chain, String type, Socket socket) {}
@@ -21,7 +21,7 @@ final class TrustingAll extends X509ExtendedTrustManager {
   public void checkServerTrusted(X509Certificate[] chain, String type) {}
 
   @Override
-  public void checkServerTrusted(X509Certificate[] chain, String type, SSLEngine engine) {}
+  public void checkServerTrusted(X509Certificate[] chain, String type, SSLEngine services) {}
 
   @Override
   public void checkServerTrusted(X509Certificate[] chain, String type, Socket socket) {}

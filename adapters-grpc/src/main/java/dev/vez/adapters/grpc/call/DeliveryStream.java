@@ -1,6 +1,6 @@
 package dev.vez.adapters.grpc.call;
 
-import dev.vez.adapters.grpc.codec.BatchTypes;
+import dev.vez.adapters.grpc.codec.BatchCodec;
 import dev.vez.adapters.grpc.codec.LeaseToken;
 import dev.vez.adapters.grpc.codec.ParsedRequest;
 import dev.vez.adapters.grpc.codec.RelayedCaller;
@@ -67,7 +67,7 @@ abstract class DeliveryStream<Q, A> extends StreamCall<Q, A> implements Delivery
      * @param client null if the client has not reported its clock
      */
     dev.vez.protos.vez.v1.Delivery encoded(long nowNanos, @Nullable ClientClock client) {
-      return BatchTypes.delivery(delivery)
+      return BatchCodec.delivery(delivery)
           .setLeaseId(LeaseToken.of(delivery.message().id(), delivery.lease()))
           .setMessage(WireTypes.message(delivery))
           .setLeaseMs(millisLeft(nowNanos))
@@ -175,7 +175,7 @@ abstract class DeliveryStream<Q, A> extends StreamCall<Q, A> implements Delivery
   }
 
   /** Records the {@code client_time_ms} of a request that has just arrived, unless it is 0. */
-  final void noteClientTime(long millis) {
+  final void recordClientTime(long millis) {
     if (millis != 0) {
       clientClock = new ClientClock(millis, clock.monotonicNanos());
     }

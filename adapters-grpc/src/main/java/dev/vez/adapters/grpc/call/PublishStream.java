@@ -77,7 +77,8 @@ public final class PublishStream extends StreamCall<PublishRequest, PublishRespo
    * Producers wait for the headers, so a stream that waits for its first request must send them
    * now.
    */
-  public static void greet(ServerCall<?, ?> call, CallRouter router, int maxPublishBytes) {
+  public static void sendHeadersEarly(
+      ServerCall<?, ?> call, CallRouter router, int maxPublishBytes) {
     if (router.hasGroups()) {
       Metadata headers = limitHeader(maxPublishBytes);
       headers.put(GROUPS, "true");

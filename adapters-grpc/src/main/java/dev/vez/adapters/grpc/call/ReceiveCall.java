@@ -65,7 +65,7 @@ public final class ReceiveCall extends DeliveryStream<ReceiveRequest, ReceiveRes
   }
 
   private void receive(ReceiveRequest request) {
-    noteClientTime(request.getClientTimeMs());
+    recordClientTime(request.getClientTimeMs());
     int messages = Math.max(1, request.getMaxMessages());
     if (Integer.compareUnsigned(request.getMaxMessages(), MESSAGES_MAX) > 0) {
       endHere(new InvalidArgument("max_messages", "must be at most " + MESSAGES_MAX));

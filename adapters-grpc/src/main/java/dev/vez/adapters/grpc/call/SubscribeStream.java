@@ -99,7 +99,7 @@ public final class SubscribeStream extends DeliveryStream<SubscribeRequest, Subs
 
   private void take(Understood<SubscribeRequest> arrived) {
     SubscribeRequest request = arrived.request();
-    noteClientTime(request.getClientTimeMs());
+    recordClientTime(request.getClientTimeMs());
     String opened = queue;
     if (request.hasOpen() != (opened == null)) {
       endHere(

@@ -5,7 +5,7 @@ import dev.vez.domain.message.MessageMetadata;
 import dev.vez.domain.message.MessageTraits;
 import dev.vez.domain.message.Recurrence;
 import dev.vez.domain.queue.stats.JobStatus;
-import dev.vez.domain.record.KeyState;
+import dev.vez.domain.record.UniqueKeyState;
 import dev.vez.ports.api.Lookup;
 import dev.vez.protos.vez.v1.JobState;
 import dev.vez.protos.vez.v1.LookupRequest;
@@ -45,21 +45,22 @@ public final class LookupCodec {
       response.setMessageId(message.id().toString()).setAttempts(message.attempts());
       BatchCounts counts = message.traits().counts();
       if (counts != null) {
-        response.setCounts(BatchTypes.counts(counts));
+        response.setCounts(BatchCodec.counts(counts));
       }
     }
     switch (status.details()) {
-      case KeyState.Progress(var progress) -> response.setProgress(WireTypes.shared(progress));
-      case KeyState.Batch batch ->
-          response.setCounts(BatchTypes.counts(batch.reportedCounts())).setClosed(batch.isClosed());
-      case KeyState.Schedule schedule ->
+      case UniqueKeyState.Progress(var progress) ->
+          response.setProgress(WireTypes.shared(progress));
+      case UniqueKeyState.Batch batch ->
+          response.setCounts(BatchCodec.counts(batch.reportedCounts())).setClosed(batch.isClosed());
+      case UniqueKeyState.Schedule schedule ->
           response
               .setRepeat(repeat(schedule.rule()))
               .setNextRunMs(schedule.nextRunMillis())
               .setLastRunMs(schedule.runs().lastMillis())
               .setSkippedRuns(schedule.runs().skipped())
               .setPaused(schedule.isPaused());
-      case KeyState.None _, KeyState.Outcome _ -> {}
+      case UniqueKeyState.None _, UniqueKeyState.Outcome _ -> {}
     }
     return response.build();
   }

@@ -112,7 +112,7 @@ public final class PublishCodec {
             WireTypes.count(message.getMaxDelayMs()),
             WireTypes.count(message.getKeepMs()),
             message.hasRepeat() ? recurrence(message.getRepeat()) : null,
-            message.hasBatch() ? BatchTypes.key(message.getBatch()) : null,
+            message.hasBatch() ? BatchCodec.key(message.getBatch()) : null,
             WireTypes.count(message.getBatchTimeoutMs()),
             switch (message.getOnConflict()) {
               case ON_CONFLICT_FAIL -> OnConflict.FAIL;

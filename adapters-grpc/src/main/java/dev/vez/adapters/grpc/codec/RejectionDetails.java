@@ -2,7 +2,7 @@ package dev.vez.adapters.grpc.codec;
 
 import dev.vez.domain.config.Target;
 import dev.vez.domain.message.BacklogPart;
-import dev.vez.domain.message.KeyClaim;
+import dev.vez.domain.message.UniqueKeyClaim;
 import dev.vez.ports.api.GroupAdmin;
 import dev.vez.ports.result.Rejection;
 import dev.vez.protos.vez.v1.ErrorReason;
@@ -204,7 +204,7 @@ record RejectionDetails(
   }
 
   /** Describes the holder of a unique key, and what the producer can do. */
-  private static String alternatives(KeyClaim.Kind holder, KeyClaim.Kind rejected) {
+  private static String alternatives(UniqueKeyClaim.Kind holder, UniqueKeyClaim.Kind rejected) {
     String otherKind =
         ". Jobs, schedules and batches never replace or skip each other: use another key, or cancel the holder";
     String ofMember = ". A member of a batch can only skip or replace a member of the same batch";

@@ -94,7 +94,7 @@ final class Connection {
    * Sets how to reject a call that is starting, if its requests need too much memory. Has no effect
    * outside the connection's thread.
    */
-  void onTooMuch(Runnable rejectCall) {
+  void onMemoryExceeded(Runnable rejectCall) {
     if (channel.eventLoop().inEventLoop()) {
       rejection = rejectCall;
     }

@@ -46,7 +46,7 @@ public final class Connections extends ServerTransportFilter {
       Attributes.Key.create("dev.vez.connection-number");
 
   /** Time to notify a client whose connection is being replaced, before the connection is cut. */
-  private static final long GOODBYE_MILLIS = 500;
+  private static final long GRACE_MILLIS = 500;
 
   /**
    * Maximum number of connections that the network threads set up at the same time. Otherwise, a
@@ -189,7 +189,7 @@ public final class Connections extends ServerTransportFilter {
             .eventLoop()
             .schedule(
                 () -> channel.unsafe().close(channel.voidPromise()),
-                GOODBYE_MILLIS,
+                GRACE_MILLIS,
                 TimeUnit.MILLISECONDS);
     return true;
   }

@@ -155,7 +155,7 @@ final class ReadTurns extends ChannelDuplexHandler {
     private final Deque<Runnable> clients = new ArrayDeque<>();
 
     /** Connections without an accepted call, kept apart so that they cannot delay real clients. */
-    private final Deque<Runnable> strangers = new ArrayDeque<>();
+    private final Deque<Runnable> unauthenticated = new ArrayDeque<>();
 
     private boolean isScheduled;
 
@@ -190,15 +190,15 @@ final class ReadTurns extends ChannelDuplexHandler {
       if (isTrusted) {
         clients.addLast(turn);
       } else if (isFirst) {
-        strangers.addFirst(turn);
+        unauthenticated.addFirst(turn);
       } else {
-        strangers.addLast(turn);
+        unauthenticated.addLast(turn);
       }
       schedule();
     }
 
     private void schedule() {
-      if (!isScheduled && !(clients.isEmpty() && strangers.isEmpty())) {
+      if (!isScheduled && !(clients.isEmpty() && unauthenticated.isEmpty())) {
         isScheduled = true;
         // Unlike execute(), this lets the thread read from other connections first.
         var _ = thread.schedule(this::runNext, 0, TimeUnit.NANOSECONDS);
@@ -208,7 +208,7 @@ final class ReadTurns extends ChannelDuplexHandler {
     private void runNext() {
       isScheduled = false;
       run(clients, PASS_NANOS);
-      run(strangers, TURN_NANOS);
+      run(unauthenticated, TURN_NANOS);
       schedule();
     }
 

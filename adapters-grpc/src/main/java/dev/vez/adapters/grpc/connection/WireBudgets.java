@@ -31,7 +31,7 @@ public final class WireBudgets implements ServerInterceptor {
   private static final int CALLS_PER_CONNECTION = 4;
 
   /** Untrusted connections get this fraction of the transport's memory, on top of the limit. */
-  private static final int STRANGERS_PARTS = 8;
+  private static final int UNAUTHENTICATED_PARTS = 8;
 
   /** Approximate memory for an open health check. */
   private static final int HEALTH_CHECK_BYTES = 4 << 10;
@@ -60,7 +60,7 @@ public final class WireBudgets implements ServerInterceptor {
    * For health checks, which need no API key, and for data that arrives before a connection's first
    * accepted call.
    */
-  private final FairQuota<String> strangers;
+  private final FairQuota<String> unauthenticated;
 
   private final int streamWindowBytes;
   private final Map<String, LogThrottle> rejected = new ConcurrentHashMap<>();
@@ -79,11 +79,11 @@ public final class WireBudgets implements ServerInterceptor {
             "bytes for incomplete requests and unsent responses",
             limits.transportBytesMax(),
             clients);
-    this.strangers =
+    this.unauthenticated =
         new FairQuota<>(
             "transport_bytes",
             "bytes for health checks",
-            limits.transportBytesMax() / STRANGERS_PARTS,
+            limits.transportBytesMax() / UNAUTHENTICATED_PARTS,
             clients);
     this.publishing = ofRequests(limits.requestBytesMax(), clients);
     this.settling = ofRequests(limits.requestBytesMax() / 2, clients);
@@ -102,7 +102,7 @@ public final class WireBudgets implements ServerInterceptor {
 
   /** Returns the quota for the requests on a connection. */
   FairQuota<String> memoryFor(Connection connection) {
-    return connection.isTrusted() ? transport : strangers;
+    return connection.isTrusted() ? transport : unauthenticated;
   }
 
   /** Returns the flow-control window of a stream, in bytes. */
@@ -117,14 +117,14 @@ public final class WireBudgets implements ServerInterceptor {
     @Nullable Connection connection = Connections.find(call.getAttributes());
     if (origin == null) {
       String stranger = connection == null ? "" : connection.address();
-      return strangers.take(stranger, HEALTH_CHECK_BYTES)
+      return unauthenticated.take(stranger, HEALTH_CHECK_BYTES)
           ? start(
               call,
               headers,
               next,
-              new ClientMemory(this, stranger, strangers, strangers),
-              () -> strangers.release(stranger, HEALTH_CHECK_BYTES))
-          : reject(call, strangers);
+              new ClientMemory(this, stranger, unauthenticated, unauthenticated),
+              () -> unauthenticated.release(stranger, HEALTH_CHECK_BYTES))
+          : reject(call, unauthenticated);
     }
     String client = origin.client();
     if (!calls.take(client, 1)) {
@@ -158,20 +158,20 @@ public final class WireBudgets implements ServerInterceptor {
       ClientMemory memory,
       Runnable atEnd) {
     MeteredCall<Q, A> metered = new MeteredCall<>(call, memory, atEnd);
-    onTooMuch(call, metered::rejectRequest);
+    onMemoryExceeded(call, metered::rejectRequest);
     return metered.listener(next.startCall(metered, headers));
   }
 
   /** Sets how {@link FrameGuard} rejects a call. */
-  private static void onTooMuch(ServerCall<?, ?> call, Runnable reject) {
+  private static void onMemoryExceeded(ServerCall<?, ?> call, Runnable reject) {
     @Nullable Connection connection = Connections.find(call.getAttributes());
     if (connection != null) {
-      connection.onTooMuch(reject);
+      connection.onMemoryExceeded(reject);
     }
   }
 
   private <Q, A> ServerCall.Listener<Q> reject(ServerCall<Q, A> call, FairQuota<String> limit) {
-    onTooMuch(call, () -> {});
+    onMemoryExceeded(call, () -> {});
     RejectionStatus.of(exceeded(limit)).close(call);
     return new ServerCall.Listener<>() {};
   }

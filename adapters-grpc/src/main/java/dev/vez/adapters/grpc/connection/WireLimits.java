@@ -18,9 +18,9 @@ public record WireLimits(
   public static final WireLimits DEFAULT = new WireLimits(4_096, 256 << 20, 64 << 20, 512 << 10);
 
   public WireLimits {
-    Expect.inRange("connectionsMax", connectionsMax, 2, 1_000_000);
-    Expect.inRange("transportBytesMax", transportBytesMax, 1 << 20, 1L << 40);
-    Expect.inRange("requestBytesMax", requestBytesMax, 1 << 20, 1L << 36);
-    Expect.inRange("streamWindowBytes", streamWindowBytes, 64 << 10, 8 << 20);
+    SettingChecks.inRange("connectionsMax", connectionsMax, 2, 1_000_000);
+    SettingChecks.inRange("transportBytesMax", transportBytesMax, 1 << 20, 1L << 40);
+    SettingChecks.inRange("requestBytesMax", requestBytesMax, 1 << 20, 1L << 36);
+    SettingChecks.inRange("streamWindowBytes", streamWindowBytes, 64 << 10, 8 << 20);
   }
 }

@@ -1,6 +1,6 @@
 package dev.vez.adapters.grpc.server;
 
-import dev.vez.adapters.grpc.connection.Expect;
+import dev.vez.adapters.grpc.connection.SettingChecks;
 
 /**
  * Limits for calls: size, number per connection, and time.
@@ -24,9 +24,9 @@ public record CallLimits(int maxMessageBytes, int maxCallsPerConnection, long ti
   private static final int DELIVERY_ROOM_BYTES = 32 * 1024;
 
   public CallLimits {
-    Expect.inRange("maxMessageBytes", maxMessageBytes, 64 * 1024, 64 * 1024 * 1024);
-    Expect.inRange("maxCallsPerConnection", maxCallsPerConnection, 1, 1_000_000);
-    Expect.inRange("timeoutMillis", timeoutMillis, 1, 3_600_000);
+    SettingChecks.inRange("maxMessageBytes", maxMessageBytes, 64 * 1024, 64 * 1024 * 1024);
+    SettingChecks.inRange("maxCallsPerConnection", maxCallsPerConnection, 1, 1_000_000);
+    SettingChecks.inRange("timeoutMillis", timeoutMillis, 1, 3_600_000);
   }
 
   /**

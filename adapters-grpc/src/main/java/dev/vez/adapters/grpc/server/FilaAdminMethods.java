@@ -9,7 +9,7 @@ import dev.vez.adapters.grpc.call.CallRelay;
 import dev.vez.adapters.grpc.call.CallScope;
 import dev.vez.adapters.grpc.call.MethodBindings;
 import dev.vez.adapters.grpc.call.OpenCallRegistry;
-import dev.vez.adapters.grpc.codec.ApiKeyTypes;
+import dev.vez.adapters.grpc.codec.ApiKeyCodec;
 import dev.vez.adapters.grpc.codec.MergedLists;
 import dev.vez.adapters.grpc.codec.WireTypes;
 import dev.vez.ports.api.Redrive;
@@ -104,7 +104,7 @@ public final class FilaAdminMethods {
                         WireTypes.count(request.getExpiresAtMs()),
                         request.getIsSuperadmin(),
                         /* tenant= */ ""),
-            ApiKeyTypes::created)
+            ApiKeyCodec::created)
         .unary(
             FilaAdminGrpc.getRevokeApiKeyMethod(),
             toDefault(),
@@ -114,7 +114,7 @@ public final class FilaAdminMethods {
             FilaAdminGrpc.getListApiKeysMethod(),
             toDefault(),
             (_, by) -> by.apiKeys().list(),
-            ApiKeyTypes::list)
+            ApiKeyCodec::list)
         .unary(
             FilaAdminGrpc.getSetAclMethod(),
             toDefault(),
@@ -124,14 +124,14 @@ public final class FilaAdminMethods {
             FilaAdminGrpc.getGetAclMethod(),
             toDefault(),
             (request, by) -> by.apiKeys().find(request.getKeyId()),
-            ApiKeyTypes::acl)
+            ApiKeyCodec::acl)
         .build();
   }
 
   private CompletionStage<Result<Done>> setAcl(SetAclRequest request, CallScope by) {
-    return ApiKeyTypes.setPermissions(
+    return ApiKeyCodec.setPermissions(
         by.apiKeys(),
         request.getKeyId(),
-        request.getPermissionsList().stream().map(ApiKeyTypes::permission).toList());
+        request.getPermissionsList().stream().map(ApiKeyCodec::permission).toList());
   }
 }

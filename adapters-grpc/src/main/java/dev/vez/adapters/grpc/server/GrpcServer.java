@@ -1,11 +1,11 @@
 package dev.vez.adapters.grpc.server;
 
 import dev.vez.adapters.grpc.call.OpenCallRegistry;
-import dev.vez.adapters.grpc.call.SmallRequests;
+import dev.vez.adapters.grpc.call.SmallRequestGuard;
 import dev.vez.adapters.grpc.connection.ClientCertificates;
 import dev.vez.adapters.grpc.connection.Connections;
+import dev.vez.adapters.grpc.connection.NettyTransport;
 import dev.vez.adapters.grpc.connection.TlsSettings;
-import dev.vez.adapters.grpc.connection.Transport;
 import dev.vez.adapters.grpc.connection.WireBudgets;
 import dev.vez.adapters.grpc.peers.VersionHandshake;
 import dev.vez.ports.peers.NodeTls;
@@ -92,7 +92,7 @@ public final class GrpcServer implements AutoCloseable {
   private final ProgramVersion version;
   private final ServingStatus servingStatus = new ServingStatus();
   private final OpenCallRegistry calls;
-  private final Transport transport = new Transport();
+  private final NettyTransport transport = new NettyTransport();
   private final WireBudgets budgets;
 
   /** The services whose calls nodes relay to each other. */
@@ -146,9 +146,9 @@ public final class GrpcServer implements AutoCloseable {
       relayed.add(new ClusterAdminMethods(api.useCases()).bind(api.relay(), calls));
     }
     List<ServerServiceDefinition> services = new ArrayList<>(relayed);
-    services.add(SmallRequests.of(servingStatus.service().bindService()));
+    services.add(SmallRequestGuard.of(servingStatus.service().bindService()));
     services.forEach(builder::addService);
-    builder.addService(SmallRequests.of(ProtoReflectionServiceV1.newInstance().bindService()));
+    builder.addService(SmallRequestGuard.of(ProtoReflectionServiceV1.newInstance().bindService()));
     Auditor auditor = new Auditor(api.audit(), api::localConfig, clock);
     List<ServerInterceptor> ofClients = new ArrayList<>(interceptors);
     Authenticator authenticator =

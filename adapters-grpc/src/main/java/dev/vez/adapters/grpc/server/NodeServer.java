@@ -1,7 +1,7 @@
 package dev.vez.adapters.grpc.server;
 
+import dev.vez.adapters.grpc.connection.NettyTransport;
 import dev.vez.adapters.grpc.connection.NodeConnections;
-import dev.vez.adapters.grpc.connection.Transport;
 import dev.vez.adapters.grpc.connection.WireBudgets;
 import dev.vez.adapters.grpc.peers.GrpcPeerTransport;
 import dev.vez.adapters.grpc.peers.PeerServiceMethods;
@@ -34,7 +34,7 @@ public final class NodeServer implements AutoCloseable {
   private static final long CLOSE_SECONDS_MAX = 5;
 
   private final InetSocketAddress address;
-  private final Transport transport = new Transport();
+  private final NettyTransport transport = new NettyTransport();
   private final Server server;
 
   /**

@@ -4,7 +4,7 @@ import static dev.vez.adapters.grpc.call.Routes.byQueue;
 
 import dev.vez.adapters.grpc.call.CallScope;
 import dev.vez.adapters.grpc.call.MethodBindings;
-import dev.vez.adapters.grpc.codec.MaintenanceTypes;
+import dev.vez.adapters.grpc.codec.MaintenanceCodec;
 import dev.vez.adapters.grpc.codec.PublishCodec;
 import dev.vez.domain.command.ChangeBatch;
 import dev.vez.domain.command.ChangeMessage;
@@ -75,7 +75,7 @@ final class RepairMethods {
             VezAdminGrpc.getListBatchMembersMethod(),
             byQueue(ListBatchMembersRequest::getQueue),
             RepairMethods::batchMembers,
-            MaintenanceTypes::members)
+            MaintenanceCodec::members)
         .unary(
             VezAdminGrpc.getChangeBatchMethod(),
             byQueue(ChangeBatchRequest::getQueue),

@@ -13,9 +13,9 @@ import dev.vez.adapters.grpc.call.MergedOverview;
 import dev.vez.adapters.grpc.call.MethodBindings;
 import dev.vez.adapters.grpc.call.OpenCallRegistry;
 import dev.vez.adapters.grpc.codec.AdminResponses;
-import dev.vez.adapters.grpc.codec.ApiKeyTypes;
+import dev.vez.adapters.grpc.codec.ApiKeyCodec;
 import dev.vez.adapters.grpc.codec.ExplainResponses;
-import dev.vez.adapters.grpc.codec.MaintenanceTypes;
+import dev.vez.adapters.grpc.codec.MaintenanceCodec;
 import dev.vez.adapters.grpc.codec.MergedLists;
 import dev.vez.adapters.grpc.codec.MonitoringResponses;
 import dev.vez.adapters.grpc.codec.SettingsCodec;
@@ -165,10 +165,10 @@ final class VezAdminMethods {
             byQueue(PeekMessagesRequest::getQueue),
             (request, by) ->
                 by.maintenance()
-                    .peek(MaintenanceTypes.peek(request))
+                    .peek(MaintenanceCodec.peek(request))
                     .thenApply(
                         result ->
-                            result.map(page -> MaintenanceTypes.peeked(page, request.getState()))),
+                            result.map(page -> MaintenanceCodec.peeked(page, request.getState()))),
             response -> response)
         .unaryLong(
             VezAdminGrpc.getPurgeMessagesMethod(),
@@ -190,7 +190,7 @@ final class VezAdminMethods {
             (request, by) ->
                 by.erasure()
                     .erase(request.getTenant(), request.getConfirm())
-                    .thenApply(result -> result.map(MaintenanceTypes::erased)))
+                    .thenApply(result -> result.map(MaintenanceCodec::erased)))
         .unary(
             VezAdminGrpc.getListLanesMethod(),
             byQueue(ListLanesRequest::getQueue),
@@ -222,7 +222,7 @@ final class VezAdminMethods {
                         request.getQueue(),
                         request.getOnEnqueueScript(),
                         /* isRestricted= */ false),
-            MaintenanceTypes::previews)
+            MaintenanceCodec::previews)
         .unaryLong(
             VezAdminGrpc.getCreateCheckpointMethod(),
             byGroup(CreateCheckpointRequest::getGroup),
@@ -270,7 +270,7 @@ final class VezAdminMethods {
             VezAdminGrpc.getSetPermissionsMethod(),
             toDefault(),
             (request, by) ->
-                ApiKeyTypes.setPermissions(
+                ApiKeyCodec.setPermissions(
                     by.apiKeys(), request.getKeyId(), request.getPermissionsList()),
             _ -> SetPermissionsResponse.getDefaultInstance())
         .unary(

@@ -9,7 +9,7 @@ import dev.vez.adapters.grpc.call.OpenCallRegistry;
 import dev.vez.adapters.grpc.call.PublishStream;
 import dev.vez.adapters.grpc.call.ReceiveCall;
 import dev.vez.adapters.grpc.call.SubscribeStream;
-import dev.vez.adapters.grpc.codec.BatchTypes;
+import dev.vez.adapters.grpc.codec.BatchCodec;
 import dev.vez.adapters.grpc.codec.LookupCodec;
 import dev.vez.adapters.grpc.codec.ParsedRequest.Understood;
 import dev.vez.adapters.grpc.codec.PublishCodec;
@@ -66,7 +66,7 @@ final class VezServiceMethods {
                 VezServiceGrpc.getPublishMethod(),
                 PublishStream::route,
                 (call, by) -> new PublishStream(call, by, relay.router(), maxPublishBytes, calls),
-                call -> PublishStream.greet(call, relay.router(), maxPublishBytes))
+                call -> PublishStream.sendHeadersEarly(call, relay.router(), maxPublishBytes))
             .unaryHere(
                 VezServiceGrpc.getFindGroupsMethod(),
                 (request, by) ->
@@ -96,7 +96,7 @@ final class VezServiceMethods {
                     by.messaging()
                         .closeBatch(
                             request.getTenant(),
-                            BatchTypes.key(request.getBatch()),
+                            BatchCodec.key(request.getBatch()),
                             request.getCancel()),
                 _ -> CloseBatchResponse.getDefaultInstance())
             .unaryLong(

@@ -271,7 +271,7 @@ class ConsumeStreamTest {
     int messages = 20_000;
     CountDownLatch done = new CountDownLatch(messages);
     subscription.onHandedOver(done::countDown);
-    Thread engine =
+    Thread services =
         Thread.ofPlatform()
             .start(
                 () -> {
@@ -294,7 +294,7 @@ class ConsumeStreamTest {
                   }
                 });
 
-    engine.join(Eventually.PATIENCE_MILLIS);
+    services.join(Eventually.PATIENCE_MILLIS);
     transport.join(Eventually.PATIENCE_MILLIS);
 
     call.assertNotMisused();

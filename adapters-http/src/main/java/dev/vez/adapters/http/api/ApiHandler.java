@@ -5,8 +5,8 @@ import com.google.protobuf.Message;
 import com.google.protobuf.util.JsonFormat;
 import dev.vez.adapters.http.broker.ApiKey;
 import dev.vez.adapters.http.broker.Broker;
+import dev.vez.adapters.http.broker.LongPollClient;
 import dev.vez.adapters.http.broker.RequestReader;
-import dev.vez.adapters.http.broker.WaitingClient;
 import dev.vez.protos.fila.v1.FilaAdminGrpc;
 import dev.vez.protos.fila.v1.FilaServiceGrpc;
 import dev.vez.protos.vez.v1.ClusterAdminGrpc;
@@ -143,7 +143,7 @@ public final class ApiHandler extends Handler.Abstract {
     Message message = parse(method, reader.readJson(request));
     Channel channel = broker.channel(request, apiKey);
     if (message instanceof ReceiveRequest receive) {
-      new WaitingClient(request, reader)
+      new LongPollClient(request, reader)
           .receive(
               channel, receive, messages -> write(HttpStatus.OK_200, json(messages), response));
     } else {

@@ -32,12 +32,12 @@ public final class Broker {
       ProtoUtils.marshaller(Empty.getDefaultInstance());
 
   private final Function<Attributes, Channel> channels;
-  private final Connections connections;
+  private final ConnectionLimiter connections;
 
   /**
    * @param channels returns the channel for a client with certain connection attributes
    */
-  public Broker(Function<Attributes, Channel> channels, Connections connections) {
+  public Broker(Function<Attributes, Channel> channels, ConnectionLimiter connections) {
     this.channels = channels;
     this.connections = connections;
   }

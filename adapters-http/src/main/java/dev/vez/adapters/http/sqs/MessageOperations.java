@@ -6,7 +6,7 @@ import static dev.vez.adapters.http.sqs.ReceivedMessages.leaseId;
 import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
 import com.google.protobuf.ByteString;
-import dev.vez.adapters.http.broker.WaitingClient;
+import dev.vez.adapters.http.broker.LongPollClient;
 import dev.vez.protos.vez.v1.Delivery;
 import dev.vez.protos.vez.v1.Extend;
 import dev.vez.protos.vez.v1.Failure;
@@ -102,7 +102,7 @@ final class MessageOperations {
    *
    * @param response sends the response to the client
    */
-  void receive(SqsRequest request, WaitingClient client, Response response) throws IOException {
+  void receive(SqsRequest request, LongPollClient client, Response response) throws IOException {
     String queue = request.queue();
     int visibilitySeconds = request.number(VISIBILITY, 0, VISIBILITY_SECONDS_MAX, -1);
     int waitSeconds = request.number("WaitTimeSeconds", 0, QueueAttribute.WAIT_SECONDS_MAX, -1);

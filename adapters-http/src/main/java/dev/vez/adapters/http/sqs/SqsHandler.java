@@ -2,8 +2,8 @@ package dev.vez.adapters.http.sqs;
 
 import com.google.gson.JsonObject;
 import dev.vez.adapters.http.broker.Broker;
+import dev.vez.adapters.http.broker.LongPollClient;
 import dev.vez.adapters.http.broker.RequestReader;
-import dev.vez.adapters.http.broker.WaitingClient;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.StatusRuntimeException;
@@ -41,7 +41,7 @@ public final class SqsHandler extends Handler.Abstract {
   private final Broker broker;
   private final RequestReader reader;
   private final MoveTasks moveTasks = new MoveTasks();
-  private final RecentQueues recent = new RecentQueues(System::nanoTime);
+  private final QueueAttributeCache recent = new QueueAttributeCache(System::nanoTime);
 
   public SqsHandler(Broker broker, RequestReader reader) {
     this.broker = broker;
@@ -97,7 +97,7 @@ public final class SqsHandler extends Handler.Abstract {
           case "ReceiveMessage" -> {
             messages.receive(
                 parameters,
-                new WaitingClient(request, reader),
+                new LongPollClient(request, reader),
                 received -> write(HttpStatus.OK_200, protocol.write(received), protocol, response));
             yield null;
           }

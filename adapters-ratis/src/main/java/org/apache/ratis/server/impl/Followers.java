@@ -77,7 +77,7 @@ public final class Followers {
    * restarted a log appender, a new follower does not stand for election until it is marked again
    * (RATIS-2283). Does nothing unless this node is the leader.
    */
-  public static void noteLevel(RaftServer.Division division) {
+  public static void markCaughtUp(RaftServer.Division division) {
     RaftServerImpl member = (RaftServerImpl) division;
     if (followers(member).allMatch(FollowerInfoImpl::isCaughtUp)) {
       return;
@@ -116,17 +116,17 @@ public final class Followers {
    * still makes the node a member. It would receive nothing until the next leader change. Returns
    * an empty set unless this node is the leader.
    */
-  public static Set<RaftPeerId> unsupplied(RaftServer.Division division) {
+  public static Set<RaftPeerId> withoutAppender(RaftServer.Division division) {
     if (!division.getInfo().isLeaderReady()) {
       return Set.of();
     }
-    Set<RaftPeerId> supplied =
+    Set<RaftPeerId> withAppender =
         division.getInfo().getRoleInfoProto().getLeaderInfo().getFollowerInfoList().stream()
             .map(follower -> RaftPeerId.valueOf(follower.getId().getId()))
             .collect(Collectors.toSet());
     return members(division)
         .map(RaftPeer::getId)
-        .filter(id -> !id.equals(division.getId()) && !supplied.contains(id))
+        .filter(id -> !id.equals(division.getId()) && !withAppender.contains(id))
         .collect(Collectors.toUnmodifiableSet());
   }
 
@@ -134,13 +134,14 @@ public final class Followers {
    * Starts log appenders for any of the given members that still lack one. Does nothing unless this
    * node is the leader.
    */
-  public static void supply(RaftServer.Division division, Set<RaftPeerId> unsupplied) {
+  public static void startAppenders(RaftServer.Division division, Set<RaftPeerId> withoutAppender) {
     RaftServerImpl member = (RaftServerImpl) division;
     synchronized (member) {
-      Set<RaftPeerId> still = unsupplied(division);
+      Set<RaftPeerId> still = withoutAppender(division);
       List<RaftPeer> peers =
           members(member)
-              .filter(peer -> still.contains(peer.getId()) && unsupplied.contains(peer.getId()))
+              .filter(
+                  peer -> still.contains(peer.getId()) && withoutAppender.contains(peer.getId()))
               .distinct()
               .toList();
       member

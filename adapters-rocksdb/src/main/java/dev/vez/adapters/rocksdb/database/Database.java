@@ -144,7 +144,7 @@ public final class Database implements AutoCloseable {
       return new Database(db, families, resources);
     } catch (RocksDBException | IOException | DamagedStoreException e) {
       resources.close();
-      throw Failures.of("The database in " + folder + " could not be opened", e);
+      throw FailureClassifier.of("The database in " + folder + " could not be opened", e);
     }
   }
 

@@ -117,7 +117,7 @@ public final class DatabaseOptions {
     var collected =
         resources.add(
             table.isInOrder()
-                ? new Options(resources.add(new DBOptions()), besideTheLast())
+                ? new Options(resources.add(new DBOptions()), enableInsertHints())
                 : new Options());
     if (table == ColumnFamily.FLOWS
         || table == ColumnFamily.MESSAGES
@@ -169,7 +169,7 @@ public final class DatabaseOptions {
    * queue that was written or deleted. By default it searches from the top, which takes half of the
    * time of a write to these column families.
    */
-  private ColumnFamilyOptions besideTheLast() {
+  private ColumnFamilyOptions enableInsertHints() {
     var properties = new Properties();
     properties.setProperty(
         "memtable_insert_with_hint_prefix_extractor",

@@ -3,7 +3,6 @@ package dev.vez.adapters.rocksdb.database;
 import dev.vez.adapters.rocksdb.format.DamagedRowException;
 import dev.vez.domain.id.MessagePosition;
 import dev.vez.domain.id.QueueId;
-import dev.vez.domain.record.KeyState;
 import dev.vez.domain.record.LaneMessageRecord;
 import dev.vez.domain.record.LaneRecord;
 import dev.vez.domain.record.Mutation;
@@ -14,6 +13,7 @@ import dev.vez.domain.record.RecordKey.OfLanes;
 import dev.vez.domain.record.RecordKey.OfUniqueKey;
 import dev.vez.domain.record.StateRecord;
 import dev.vez.domain.record.UniqueKeyRecord;
+import dev.vez.domain.record.UniqueKeyState;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -85,7 +85,7 @@ public final class RecordCache {
     }
     Optional<UniqueKeyRecord> stored = rows.uniqueKey(queue, uniqueKey);
     stored
-        .filter(record -> record.state().equals(KeyState.NONE))
+        .filter(record -> record.state().equals(UniqueKeyState.NONE))
         .ifPresent(record -> put(uniqueKeys, key, record, UNIQUE_KEYS_MAX));
     return stored;
   }

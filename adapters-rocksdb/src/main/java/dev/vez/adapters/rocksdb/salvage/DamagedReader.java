@@ -1,7 +1,7 @@
 package dev.vez.adapters.rocksdb.salvage;
 
 import dev.vez.adapters.rocksdb.database.Database;
-import dev.vez.adapters.rocksdb.database.Failures;
+import dev.vez.adapters.rocksdb.database.FailureClassifier;
 import dev.vez.adapters.rocksdb.database.RowReader;
 import dev.vez.adapters.rocksdb.format.ColumnFamily;
 import dev.vez.adapters.rocksdb.format.DamagedRowException;
@@ -92,7 +92,7 @@ final class DamagedReader implements AutoCloseable {
       rows.status();
       return true;
     } catch (RocksDBException e) {
-      if (Failures.isDamage(e)) {
+      if (FailureClassifier.isDamage(e)) {
         return false;
       }
       throw e;

@@ -1,7 +1,7 @@
 package dev.vez.adapters.rocksdb.salvage;
 
 import dev.vez.adapters.rocksdb.database.Database;
-import dev.vez.adapters.rocksdb.database.Failures;
+import dev.vez.adapters.rocksdb.database.FailureClassifier;
 import dev.vez.adapters.rocksdb.database.RocksDbOptions;
 import dev.vez.adapters.rocksdb.database.SharedMemory;
 import dev.vez.adapters.rocksdb.folder.StoreFolders;
@@ -115,7 +115,7 @@ public final class SalvageSource {
         writer.put(NO_KEY, new byte[Math.toIntExact(valueBytes)]);
         writer.finish();
       } catch (RocksDBException e) {
-        throw Failures.of("The working copy could not be written", e);
+        throw FailureClassifier.of("The working copy could not be written", e);
       }
       long difference = size - Files.size(file);
       if (difference == 0) {

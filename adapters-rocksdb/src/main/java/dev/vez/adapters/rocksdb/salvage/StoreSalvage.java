@@ -1,7 +1,7 @@
 package dev.vez.adapters.rocksdb.salvage;
 
 import dev.vez.adapters.rocksdb.database.Database;
-import dev.vez.adapters.rocksdb.database.Failures;
+import dev.vez.adapters.rocksdb.database.FailureClassifier;
 import dev.vez.adapters.rocksdb.database.MutationWriter;
 import dev.vez.adapters.rocksdb.format.ColumnFamily;
 import dev.vez.adapters.rocksdb.format.DamagedRowException;
@@ -25,7 +25,6 @@ import dev.vez.domain.record.FlowRecord;
 import dev.vez.domain.record.IdempotencyKeyCheckRecord;
 import dev.vez.domain.record.IdempotencyKeyDeadlineRecord;
 import dev.vez.domain.record.IdempotencyKeyRecord;
-import dev.vez.domain.record.KeyState;
 import dev.vez.domain.record.LaneCounts;
 import dev.vez.domain.record.LaneMessageRecord;
 import dev.vez.domain.record.LaneRecord;
@@ -37,6 +36,7 @@ import dev.vez.domain.record.PayloadRecord;
 import dev.vez.domain.record.RecordKey;
 import dev.vez.domain.record.StateRecord;
 import dev.vez.domain.record.UniqueKeyRecord;
+import dev.vez.domain.record.UniqueKeyState;
 import dev.vez.ports.storage.AppliedPosition;
 import dev.vez.ports.storage.DamagedStoreException;
 import dev.vez.ports.storage.StoreException;
@@ -194,7 +194,7 @@ public final class StoreSalvage {
       target.complete(new StoreHeader(group, position));
       return position;
     } catch (RocksDBException | DamagedRowException e) {
-      throw Failures.of("The store could not be copied", e);
+      throw FailureClassifier.of("The store could not be copied", e);
     } finally {
       unlogged.close();
     }
@@ -285,12 +285,12 @@ public final class StoreSalvage {
       MessageMetadata message) {
     String uniqueKey = message.traits().uniqueKey();
     if (!uniqueKey.isEmpty()) {
-      KeyState state = stateOf(reader, queue, place, message);
+      UniqueKeyState state = stateOf(reader, queue, place, message);
       write(new UniqueKeyRecord(queue, uniqueKey, message.id(), tenant, place, position, state));
     }
   }
 
-  private KeyState stateOf(
+  private UniqueKeyState stateOf(
       DamagedReader reader, QueueId queue, Place place, MessageMetadata message) {
     try {
       byte[] key = KeyCodec.ofText(RecordKey.Type.UNIQUE_KEY, queue, message.traits().uniqueKey());
@@ -302,7 +302,7 @@ public final class StoreSalvage {
     } catch (DamagedRowException e) {
       // The state is lost.
     } catch (RocksDBException e) {
-      throw Failures.of("A unique key could not be read", e);
+      throw FailureClassifier.of("A unique key could not be read", e);
     }
     if (place.kind() == RowKind.SCHEDULE) {
       losses.accept(
@@ -311,12 +311,12 @@ public final class StoreSalvage {
     }
     // A batch whose counts are lost must time out, because its follow-up must not start early.
     return place.kind() == RowKind.FOLLOW_UP
-        ? new KeyState.Batch(
+        ? new UniqueKeyState.Batch(
             new BatchCounts(Integer.MAX_VALUE, 0, 0, 0),
             /* isClosed= */ true,
             /* isCancelled= */ false,
             /* progressMicros= */ 0)
-        : KeyState.NONE;
+        : UniqueKeyState.NONE;
   }
 
   /**
@@ -351,7 +351,7 @@ public final class StoreSalvage {
     } catch (DamagedRowException e) {
       // The message is lost.
     } catch (RocksDBException e) {
-      throw Failures.of("A message could not be read", e);
+      throw FailureClassifier.of("A message could not be read", e);
     }
     if (reported.add(key)) {
       losses.accept(

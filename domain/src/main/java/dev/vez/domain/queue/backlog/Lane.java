@@ -248,7 +248,7 @@ final class Lane {
   void flush() {
     MessageQueue queue = flow.queue;
     waiting.flush();
-    flow.noteLane(before.lane(), waiting.size(), waiting.lowerBound());
+    flow.trackLane(before.lane(), waiting.size(), waiting.lowerBound());
     queue.oldestBlockedLane.note(
         flow, before.lane(), front == null && waiting.size() > 0, waiting.lowerBound());
     long timerMicros = timerMicros();
@@ -258,7 +258,7 @@ final class Lane {
       }
       if (timerMicros != 0) {
         group.changes.put(queue.sum, timerAt(timerMicros));
-        flow.noteLaneTimer(timerMicros);
+        flow.trackLaneTimer(timerMicros);
       }
     }
 

@@ -201,7 +201,7 @@ public final class Lanes {
       return new CommandOutcome.QueueNotFound();
     }
     if (command.millis() > 0
-        && !group.fairLimits.allowsTenant(queue, command.tenant(), command.tenantBytesMax())) {
+        && !group.quotas.allowsTenant(queue, command.tenant(), command.tenantBytesMax())) {
       return new PauseDeliveries.TooManyTenants();
     }
     Flow known = queue.flow(command.tenant());

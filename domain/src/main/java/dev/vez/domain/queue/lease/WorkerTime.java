@@ -146,7 +146,7 @@ public final class WorkerTime {
       long worked = Math.min(workedMicros, duration(lease));
       lease.flow.turns.charge(worked - lease.chargedMicros());
       if (workedMicros != 0) {
-        lease.flow.turns.noteWorkerTime(worked);
+        lease.flow.turns.recordWorkerTime(worked);
       }
     }
   }

@@ -7,7 +7,7 @@ import dev.vez.domain.message.Bytes;
 import dev.vez.domain.message.RowKind;
 import dev.vez.domain.queue.state.GroupState;
 import dev.vez.domain.queue.state.MessageQueue;
-import dev.vez.domain.record.KeyState;
+import dev.vez.domain.record.UniqueKeyState;
 import java.util.Objects;
 
 /** Executes what operators do with a batch that is stuck. */
@@ -15,20 +15,20 @@ public final class BatchChanges {
 
   private final GroupState group;
   private final WaitingMessages waiting;
-  private final KeyClaims claims;
+  private final UniqueKeyClaims claims;
   private final BatchMembers members;
   private final FollowUps followUps;
-  private final Publications publications;
-  private final Results results;
+  private final KeyedMessages publications;
+  private final JobResults results;
 
   public BatchChanges(
       GroupState group,
       WaitingMessages waiting,
-      KeyClaims claims,
+      UniqueKeyClaims claims,
       BatchMembers members,
       FollowUps followUps,
-      Publications publications,
-      Results results) {
+      KeyedMessages publications,
+      JobResults results) {
     this.group = group;
     this.waiting = waiting;
     this.claims = claims;
@@ -61,7 +61,7 @@ public final class BatchChanges {
         }
       }
       case RELEASE -> {
-        KeyState.Batch batch = Objects.requireNonNull(members.find(ref));
+        UniqueKeyState.Batch batch = Objects.requireNonNull(members.find(ref));
         waiting.remove(row);
         followUps.release(row, batch);
       }
@@ -85,14 +85,14 @@ public final class BatchChanges {
    */
   void delete(WaitingMessage followUp) {
     BatchRef ref = BatchMembers.batchOf(followUp);
-    KeyState.Batch batch = Objects.requireNonNull(members.find(ref));
+    UniqueKeyState.Batch batch = Objects.requireNonNull(members.find(ref));
     waiting.end(followUp, Ending.CANCELLED);
     if (batch.isCancelled() && !batch.isComplete()) {
       results.put(
           followUp.flow(),
           BatchMembers.tombstoneKeyOf(ref),
           followUp.message(),
-          KeyState.Outcome.CANCELLED,
+          UniqueKeyState.Outcome.CANCELLED,
           Bytes.EMPTY,
           followUp.place().micros());
     }

@@ -6,8 +6,8 @@ import dev.vez.domain.message.MessageMetadata;
 import dev.vez.domain.message.RowKind;
 import dev.vez.domain.queue.state.GroupState;
 import dev.vez.domain.queue.state.MessageQueue;
-import dev.vez.domain.record.KeyState;
 import dev.vez.domain.record.UniqueKeyRecord;
+import dev.vez.domain.record.UniqueKeyState;
 import java.util.LinkedHashSet;
 import java.util.Objects;
 import java.util.SequencedSet;
@@ -24,19 +24,19 @@ public final class BatchMembers {
   private static final BatchCounts DROPPED = new BatchCounts(-1, 0, 0, 1);
 
   private final GroupState group;
-  private final UniqueKeys uniqueKeys;
+  private final UniqueKeyIndex uniqueKeys;
 
   /** The batches that may have become complete, in the order of their first change. */
   final SequencedSet<BatchRef> changed = new LinkedHashSet<>();
 
-  public BatchMembers(GroupState group, UniqueKeys uniqueKeys) {
+  public BatchMembers(GroupState group, UniqueKeyIndex uniqueKeys) {
     this.group = group;
     this.uniqueKeys = uniqueKeys;
   }
 
   /** Whether a producer can add members to a batch. */
   public boolean isOpen(BatchRef ref) {
-    KeyState.Batch batch = find(ref);
+    UniqueKeyState.Batch batch = find(ref);
     return batch != null && !batch.isClosed();
   }
 
@@ -47,7 +47,7 @@ public final class BatchMembers {
 
   /** Whether the members of a batch are dropped at their turn. False for null. */
   public boolean isCancelled(@Nullable BatchRef ref) {
-    KeyState.Batch batch = ref == null ? null : find(ref);
+    UniqueKeyState.Batch batch = ref == null ? null : find(ref);
     return batch == null ? ref != null && hasTombstone(ref) : batch.isCancelled();
   }
 
@@ -81,7 +81,9 @@ public final class BatchMembers {
 
   void close(BatchRef ref, boolean isCancelled) {
     BatchCounts counts = Objects.requireNonNull(find(ref)).counts();
-    set(ref, new KeyState.Batch(counts, /* isClosed= */ true, isCancelled, group.logTimeMicros()));
+    set(
+        ref,
+        new UniqueKeyState.Batch(counts, /* isClosed= */ true, isCancelled, group.logTimeMicros()));
   }
 
   /** Counts a new message if it is a member. */
@@ -103,11 +105,11 @@ public final class BatchMembers {
 
   private void count(MessageMetadata message, BatchCounts change) {
     BatchRef ref = message.traits().batch();
-    KeyState.Batch batch = ref == null ? null : find(ref);
+    UniqueKeyState.Batch batch = ref == null ? null : find(ref);
     if (ref != null && batch != null) {
       set(
           ref,
-          new KeyState.Batch(
+          new UniqueKeyState.Batch(
               batch.counts().plus(change),
               batch.isClosed(),
               batch.isCancelled(),
@@ -115,17 +117,17 @@ public final class BatchMembers {
     }
   }
 
-  private void set(BatchRef ref, KeyState.Batch batch) {
+  private void set(BatchRef ref, UniqueKeyState.Batch batch) {
     uniqueKeys.setState(group.existingQueue(ref.queue()), ref.uniqueKey(), batch);
     changed.add(ref);
   }
 
   /** Returns a batch as it is now, or null if its follow-up no longer waits. */
-  KeyState.@Nullable Batch find(BatchRef ref) {
+  UniqueKeyState.@Nullable Batch find(BatchRef ref) {
     MessageQueue queue = group.queue(ref.queue());
-    UniqueKeys.Holder holder = queue == null ? null : uniqueKeys.find(queue, ref.uniqueKey());
+    UniqueKeyIndex.Holder holder = queue == null ? null : uniqueKeys.find(queue, ref.uniqueKey());
     return holder != null && isWaiting(holder.record(), ref)
-        ? KeyState.Batch.of(holder.record().state())
+        ? UniqueKeyState.Batch.of(holder.record().state())
         : null;
   }
 

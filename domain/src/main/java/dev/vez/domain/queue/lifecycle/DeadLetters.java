@@ -42,7 +42,7 @@ public final class DeadLetters {
   private final WaitingMessages waiting;
 
   private final EndedMessages ended;
-  private final KeyClaims claims;
+  private final UniqueKeyClaims claims;
 
   /** Number of dead letters in this entry whose queue has no dead-letter queue, by queue. */
   private final TreeMap<QueueId, Integer> missing = new TreeMap<>();
@@ -50,7 +50,7 @@ public final class DeadLetters {
   private long bytes;
 
   public DeadLetters(
-      GroupState group, WaitingMessages waiting, EndedMessages ended, KeyClaims claims) {
+      GroupState group, WaitingMessages waiting, EndedMessages ended, UniqueKeyClaims claims) {
     this.group = group;
     this.waiting = waiting;
 
@@ -202,7 +202,7 @@ public final class DeadLetters {
   }
 
   /** Counts a message that is retried because its queue has no dead-letter queue. */
-  void noteMissing(MessageQueue queue) {
+  void countMissingQueue(MessageQueue queue) {
     missing.merge(queue.id, 1, Integer::sum);
   }
 

@@ -29,7 +29,7 @@ public final class DelayedMessages {
    * messages return at a lower rate, which costs others little: {@link #SLOW_MOVES} per {@link
    * #PAUSE_MICROS}.
    */
-  private static final int PENDING_ENOUGH = 4_096;
+  private static final int PENDING_HIGH_WATERMARK = 4_096;
 
   private static final int SLOW_MOVES = 64;
   private static final long PAUSE_MICROS = 10_000;
@@ -81,7 +81,8 @@ public final class DelayedMessages {
   /** Moves and removes up to {@code max} messages of a flow, and sets its timer again. */
   private void wake(Flow flow, int max) {
     // A flow with many schedules is also slowed down, so that the leader can keep up.
-    boolean hasEnough = flow.pending() >= PENDING_ENOUGH || flow.kinds().schedules() > SLOW_MOVES;
+    boolean hasEnough =
+        flow.pending() >= PENDING_HIGH_WATERMARK || flow.kinds().schedules() > SLOW_MOVES;
     int left =
         flow.delayed() == 0
             ? max
@@ -131,14 +132,14 @@ public final class DelayedMessages {
       }
       WaitingMessage row = WaitingMessage.of(flow, record);
       waiting.remove(row);
-      bringBack(row);
+      handleDue(row);
       returned++;
     }
     return returned;
   }
 
   /** Handles a row that is due and was already removed. */
-  private void bringBack(WaitingMessage row) {
+  private void handleDue(WaitingMessage row) {
     switch (row.place().kind()) {
       case MESSAGE -> waiting.makePending(row, row.message());
       case DEAD_LETTER -> moveToDeadLetters(row);
@@ -157,7 +158,7 @@ public final class DelayedMessages {
     MessageMetadata message = row.message();
     MessageQueue target = queue.deadLetterQueue();
     if (target == null) {
-      deadLetters.noteMissing(queue);
+      deadLetters.countMissingQueue(queue);
       waiting.makePending(row, message);
     } else {
       deadLetters.add(row.flow(), target, message, message, deadLetters.historyOf(queue, message));

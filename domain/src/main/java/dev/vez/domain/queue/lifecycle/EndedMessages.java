@@ -14,8 +14,8 @@ import java.util.TreeMap;
 public final class EndedMessages {
 
   private final GroupState group;
-  private final UniqueKeys uniqueKeys;
-  private final Results results;
+  private final UniqueKeyIndex uniqueKeys;
+  private final JobResults results;
   private final BatchMembers members;
 
   /** Number of messages that the current entry has dropped. */
@@ -23,7 +23,7 @@ public final class EndedMessages {
       new TreeMap<>();
 
   public EndedMessages(
-      GroupState group, UniqueKeys uniqueKeys, Results results, BatchMembers members) {
+      GroupState group, UniqueKeyIndex uniqueKeys, JobResults results, BatchMembers members) {
     this.group = group;
     this.uniqueKeys = uniqueKeys;
     this.results = results;

@@ -182,7 +182,7 @@ public final class FailedDeliveries {
       return new NackMessage.DeadLettered(message.attempts());
     }
     if (isDead) {
-      deadLetters.noteMissing(queue);
+      deadLetters.countMissingQueue(queue);
     }
     retry(lease, message, verdict);
     return verdict instanceof NackVerdict.Pause

@@ -9,7 +9,7 @@ import dev.vez.domain.message.Place;
 import dev.vez.domain.message.RowKind;
 import dev.vez.domain.queue.state.GroupState;
 import dev.vez.domain.queue.state.MessageQueue;
-import dev.vez.domain.record.KeyState;
+import dev.vez.domain.record.UniqueKeyState;
 import java.util.Objects;
 
 /** Releases the follow-ups of complete batches, and reports the batches that take too long. */
@@ -18,7 +18,7 @@ public final class FollowUps {
   private static final long DAY_MICROS = 86_400_000_000L;
 
   private final GroupState group;
-  private final UniqueKeys uniqueKeys;
+  private final UniqueKeyIndex uniqueKeys;
   private final BatchMembers members;
   private final WaitingMessages waiting;
   private final DeadLetters deadLetters;
@@ -26,7 +26,7 @@ public final class FollowUps {
 
   public FollowUps(
       GroupState group,
-      UniqueKeys uniqueKeys,
+      UniqueKeyIndex uniqueKeys,
       BatchMembers members,
       WaitingMessages waiting,
       DeadLetters deadLetters,
@@ -47,7 +47,7 @@ public final class FollowUps {
   public boolean releaseComplete() {
     boolean hasReleased = false;
     for (BatchRef ref : members.changed) {
-      KeyState.Batch batch = members.find(ref);
+      UniqueKeyState.Batch batch = members.find(ref);
       if (batch != null && batch.isComplete()) {
         MessageQueue queue = group.existingQueue(ref.queue());
         WaitingMessage row =
@@ -80,14 +80,14 @@ public final class FollowUps {
   /** Handles a follow-up whose timeout has ended, and whose row was already removed. */
   void timeOut(WaitingMessage row) {
     MessageQueue queue = row.flow().queue;
-    KeyState.Batch batch = Objects.requireNonNull(members.find(BatchMembers.batchOf(row)));
+    UniqueKeyState.Batch batch = Objects.requireNonNull(members.find(BatchMembers.batchOf(row)));
     MessageQueue target = queue.deadLetterQueue();
     if (batch.isCancelled() || members.isCancelled(row.message().traits().batch())) {
       ended.end(queue, withCounts(row, batch), Ending.CANCELLED);
     } else if (batch.isComplete()) {
       release(row, batch); // This entry has removed the last members.
     } else if (target == null) {
-      deadLetters.noteMissing(queue);
+      deadLetters.countMissingQueue(queue);
       Place later = new Place.Delayed(group.logTimeMicros() + DAY_MICROS, RowKind.FOLLOW_UP);
       waiting.put(row.flow(), later, row.position(), row.message());
     } else {
@@ -109,7 +109,7 @@ public final class FollowUps {
     }
   }
 
-  private static String whatIsMissing(KeyState.Batch batch) {
+  private static String whatIsMissing(UniqueKeyState.Batch batch) {
     return "the batch has timed out: "
         + (batch.isClosed() ? "" : "it was never closed, and ")
         + batch.counts().unfinished()
@@ -119,15 +119,15 @@ public final class FollowUps {
   }
 
   /** Makes a follow-up pending, whose row was already removed. */
-  void release(WaitingMessage row, KeyState.Batch batch) {
+  void release(WaitingMessage row, UniqueKeyState.Batch batch) {
     MessageQueue queue = row.flow().queue;
     waiting.makePending(row, withCounts(row, batch));
-    uniqueKeys.setState(queue, row.message().traits().uniqueKey(), KeyState.NONE);
+    uniqueKeys.setState(queue, row.message().traits().uniqueKey(), UniqueKeyState.NONE);
     group.entry.effect(new BatchEnded(queue.id, /* isTimedOut= */ false));
   }
 
   /** Returns the follow-up with its final counts. Its time in the queue starts now. */
-  private MessageMetadata withCounts(WaitingMessage row, KeyState.Batch batch) {
+  private MessageMetadata withCounts(WaitingMessage row, UniqueKeyState.Batch batch) {
     MessageMetadata message = row.message();
     return message.with(message.traits().withCounts(batch.reportedCounts()), group.wallMillis());
   }

@@ -9,7 +9,7 @@ import dev.vez.domain.queue.state.Lease;
 import dev.vez.domain.queue.state.MessageQueue;
 import dev.vez.domain.queue.stats.JobStatus;
 import dev.vez.domain.queue.stats.JobStatus.State;
-import dev.vez.domain.record.KeyState;
+import dev.vez.domain.record.UniqueKeyState;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 
@@ -17,10 +17,10 @@ import java.util.List;
 public final class JobStatusReader {
 
   private final GroupState group;
-  private final UniqueKeys uniqueKeys;
+  private final UniqueKeyIndex uniqueKeys;
   private final WaitingMessages waiting;
 
-  public JobStatusReader(GroupState group, UniqueKeys uniqueKeys, WaitingMessages waiting) {
+  public JobStatusReader(GroupState group, UniqueKeyIndex uniqueKeys, WaitingMessages waiting) {
     this.group = group;
     this.uniqueKeys = uniqueKeys;
     this.waiting = waiting;
@@ -32,11 +32,11 @@ public final class JobStatusReader {
    * @param nowMicros the current log time
    */
   public JobStatus read(MessageQueue queue, String uniqueKey, long nowMicros) {
-    UniqueKeys.Holder holder = uniqueKeys.find(queue, uniqueKey);
+    UniqueKeyIndex.Holder holder = uniqueKeys.find(queue, uniqueKey);
     if (holder == null) {
       return JobStatus.UNKNOWN;
     }
-    KeyState details = holder.record().state();
+    UniqueKeyState details = holder.record().state();
     Lease lease = queue.leaseOf(holder.record());
     if (lease != null) {
       return unfinished(State.RUNNING, queue, lease.message, 0, details);
@@ -57,26 +57,32 @@ public final class JobStatusReader {
               details);
       case FOLLOW_UP ->
           unfinished(
-              KeyState.Batch.of(details).isCancelled() ? State.CANCELLING : State.WAITING_FOR_BATCH,
+              UniqueKeyState.Batch.of(details).isCancelled()
+                  ? State.CANCELLING
+                  : State.WAITING_FOR_BATCH,
               queue,
               message,
               leftMicros,
-              KeyState.Batch.of(details));
+              UniqueKeyState.Batch.of(details));
       case SCHEDULE ->
-          details instanceof KeyState.Schedule schedule
+          details instanceof UniqueKeyState.Schedule schedule
               ? unfinished(
                   State.RECURRING, queue, message, schedule.dueMicros() - nowMicros, details)
               : JobStatus.UNKNOWN;
       // Time decides, not the removal of the row.
       case RESULT ->
-          leftMicros > 0 && details instanceof KeyState.Outcome outcome
+          leftMicros > 0 && details instanceof UniqueKeyState.Outcome outcome
               ? ended(queue, message, outcome)
               : JobStatus.UNKNOWN;
     };
   }
 
   private JobStatus unfinished(
-      State state, MessageQueue queue, MessageMetadata message, long micros, KeyState details) {
+      State state,
+      MessageQueue queue,
+      MessageMetadata message,
+      long micros,
+      UniqueKeyState details) {
     List<FailedAttempt> attempts =
         message.failuresHash() == 0
             ? List.of()
@@ -86,7 +92,7 @@ public final class JobStatusReader {
     return new JobStatus(state, message, millis, details, Bytes.EMPTY, error);
   }
 
-  private JobStatus ended(MessageQueue queue, MessageMetadata row, KeyState.Outcome outcome) {
+  private JobStatus ended(MessageQueue queue, MessageMetadata row, UniqueKeyState.Outcome outcome) {
     Bytes report = group.reader.readPayload(queue.id, row.published()).orElseThrow();
     State state =
         switch (outcome) {

@@ -18,16 +18,16 @@ public final class MessageChanges {
   private final GroupState group;
   private final WaitingMessages waiting;
   private final DeadLetters deadLetters;
-  private final KeyClaims claims;
-  private final Publications publications;
+  private final UniqueKeyClaims claims;
+  private final KeyedMessages publications;
   private final BatchChanges batches;
 
   public MessageChanges(
       GroupState group,
       WaitingMessages waiting,
       DeadLetters deadLetters,
-      KeyClaims claims,
-      Publications publications,
+      UniqueKeyClaims claims,
+      KeyedMessages publications,
       BatchChanges batches) {
     this.group = group;
     this.waiting = waiting;

@@ -20,9 +20,9 @@ import dev.vez.domain.queue.state.GroupState;
 import dev.vez.domain.queue.state.MessageQueue;
 import dev.vez.domain.queue.state.TenantStorage;
 import dev.vez.domain.queue.stats.ActivityListener;
-import dev.vez.domain.record.KeyState;
-import dev.vez.domain.record.KeyState.Schedule;
 import dev.vez.domain.record.PayloadRecord;
+import dev.vez.domain.record.UniqueKeyState;
+import dev.vez.domain.record.UniqueKeyState.Schedule;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -38,16 +38,16 @@ public final class Schedules {
 
   private final GroupState group;
   private final WaitingMessages waiting;
-  private final UniqueKeys uniqueKeys;
+  private final UniqueKeyIndex uniqueKeys;
   private final EndedMessages ended;
-  private final Publications publications;
+  private final KeyedMessages publications;
 
   public Schedules(
       GroupState group,
       WaitingMessages waiting,
-      UniqueKeys uniqueKeys,
+      UniqueKeyIndex uniqueKeys,
       EndedMessages ended,
-      Publications publications) {
+      KeyedMessages publications) {
     this.group = group;
     this.waiting = waiting;
     this.uniqueKeys = uniqueKeys;
@@ -201,7 +201,7 @@ public final class Schedules {
           || !hasSameTime(schedule, answer)
           || row.isCancelledWithTenant()
           || (run != null
-              && !group.fairLimits.allowsTenant(queue, run.tenant(), command.tenantBytesMax()))) {
+              && !group.quotas.allowsTenant(queue, run.tenant(), command.tenantBytesMax()))) {
         continue;
       }
       Flow flow = run == null ? row.flow() : follow(row, run);
@@ -238,7 +238,7 @@ public final class Schedules {
   private static Flow follow(WaitingMessage row, NewMessage run) {
     Flow flow = row.flow().queue.flowFor(run.tenant());
     if (flow != row.flow() && row.flow().limits.hasBoundSchedules()) {
-      flow.limits.noteBoundSchedule();
+      flow.limits.markBoundSchedule();
     }
     return flow;
   }
@@ -314,8 +314,8 @@ public final class Schedules {
   }
 
   private @Nullable Schedule scheduleOf(MessageQueue queue, String uniqueKey) {
-    UniqueKeys.Holder holder = uniqueKeys.find(queue, uniqueKey);
-    KeyState state = holder == null ? KeyState.NONE : holder.record().state();
+    UniqueKeyIndex.Holder holder = uniqueKeys.find(queue, uniqueKey);
+    UniqueKeyState state = holder == null ? UniqueKeyState.NONE : holder.record().state();
     return state instanceof Schedule schedule ? schedule : null;
   }
 }

@@ -37,7 +37,7 @@ public final class Settlements {
   private final WaitingMessages waiting;
   private final FailedDeliveries failedDeliveries;
   private final EndedMessages ended;
-  private final Results results;
+  private final JobResults results;
 
   public Settlements(
       GroupState group,
@@ -46,7 +46,7 @@ public final class Settlements {
       WaitingMessages waiting,
       FailedDeliveries failedDeliveries,
       EndedMessages ended,
-      Results results) {
+      JobResults results) {
     this.group = group;
     this.leases = leases;
     this.throttler = throttler;

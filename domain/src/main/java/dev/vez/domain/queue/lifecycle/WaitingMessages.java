@@ -29,7 +29,7 @@ public final class WaitingMessages {
   private final GroupState group;
   private final Backlog backlog;
   final Lanes lanes;
-  private final UniqueKeys uniqueKeys;
+  private final UniqueKeyIndex uniqueKeys;
   private final EndedMessages ended;
   private final BatchMembers members;
 
@@ -37,7 +37,7 @@ public final class WaitingMessages {
       GroupState group,
       Backlog backlog,
       Lanes lanes,
-      UniqueKeys uniqueKeys,
+      UniqueKeyIndex uniqueKeys,
       EndedMessages ended,
       BatchMembers members) {
     this.group = group;
@@ -69,7 +69,7 @@ public final class WaitingMessages {
   }
 
   /**
-   * Writes and counts a row that is not pending. Static, because {@link Results} needs it and is
+   * Writes and counts a row that is not pending. Static, because {@link JobResults} needs it and is
    * itself a dependency of this class.
    */
   static void writeDelayed(GroupState group, WaitingMessage row) {
@@ -111,12 +111,12 @@ public final class WaitingMessages {
    * the key.
    */
   @Nullable WaitingMessage find(MessageQueue queue, String uniqueKey, RowKind kind) {
-    UniqueKeys.Holder holder = uniqueKeys.find(queue, uniqueKey);
+    UniqueKeyIndex.Holder holder = uniqueKeys.find(queue, uniqueKey);
     return holder == null || holder.record().place().kind() != kind ? null : find(queue, holder);
   }
 
   /** Returns the row to which a unique key refers. The message must not have a lease. */
-  WaitingMessage find(MessageQueue queue, UniqueKeys.Holder holder) {
+  WaitingMessage find(MessageQueue queue, UniqueKeyIndex.Holder holder) {
     UniqueKeyRecord at = holder.record();
     Flow flow = Objects.requireNonNull(queue.flow(at.tenant()));
     MessageMetadata message = holder.message();

@@ -79,7 +79,7 @@ public final class LimitTable {
    */
   public void remove(String name) {
     SharedLimit limit = group.limit(name);
-    if (limit != null && limit.disownRate()) {
+    if (limit != null && limit.clearOwnRate()) {
       limit.endPause();
       inherit(limit);
       configured(limit);
@@ -94,7 +94,7 @@ public final class LimitTable {
   public void setConcurrency(String name, long max) {
     SharedLimit limit = findOrCreate(name);
     if (max == Setting.UNSET) {
-      limit.disownConcurrency();
+      limit.clearOwnConcurrency();
       limit.endPause();
       inherit(limit);
     } else {
@@ -155,7 +155,7 @@ public final class LimitTable {
           last == null || last.isEmpty() ? ordered.ceilingEntry(prefix) : ordered.higherEntry(last);
       if (next == null || !next.getKey().startsWith(prefix)) {
         pattern.setAdoptedUpTo(null);
-        notePattern(pattern);
+        registerPattern(pattern);
       } else {
         pattern.setAdoptedUpTo(next.getKey());
         if (inherit(next.getValue())) {
@@ -189,7 +189,7 @@ public final class LimitTable {
     SharedLimit limit = new SharedLimit(monitor, record, group.changes.hashOf(record));
     add(limit);
     charge(limit, true);
-    notePattern(limit);
+    registerPattern(limit);
   }
 
   /** Finds the limits that have capacity for waiting flows or need a tick, without writing any. */
@@ -261,8 +261,7 @@ public final class LimitTable {
   private boolean allows(Usage usage, MessageQueue queue, int max) {
     // Deleted queues still use theirs, so equal shares alone are no limit.
     return usage.units < 2L * max
-        && group.fairLimits.allows(
-            queue, usage.ofQueues.getOrDefault(queue.id, 0L), usage.units, max);
+        && group.quotas.allows(queue, usage.ofQueues.getOrDefault(queue.id, 0L), usage.units, max);
   }
 
   private boolean isNewNameOfPattern(String name) {
@@ -314,7 +313,7 @@ public final class LimitTable {
   }
 
   /** Registers a limit for all names with a prefix. */
-  private void notePattern(SharedLimit limit) {
+  private void registerPattern(SharedLimit limit) {
     if (LimitName.isPattern(limit.name)) {
       // A pause concerns only messages that have the pattern itself as their shared limit.
       boolean isRemoved = !limit.isConfigured();
@@ -339,7 +338,7 @@ public final class LimitTable {
   private void configured(SharedLimit limit) {
     if (LimitName.isPattern(limit.name)) {
       limit.setAdoptedUpTo("");
-      notePattern(limit);
+      registerPattern(limit);
     }
     monitor.save(limit);
   }

@@ -70,7 +70,7 @@ public final class Throttler {
       }
     }
     for (SharedLimit limit : needed) {
-      noteAsked(limit);
+      trackDecisions(limit);
       limit.take(flow.queue, head.amount(head.sharedLimits().indexOf(limit.name)));
     }
     WaitList list = flow.waitList();
@@ -180,7 +180,7 @@ public final class Throttler {
     } else {
       flow.throttle(needed.stream().map(each -> each.name).sorted().toList(), limit);
     }
-    noteAsked(limit);
+    trackDecisions(limit);
     limit.countRefusal();
     monitor.update(limit);
     return true;
@@ -198,7 +198,7 @@ public final class Throttler {
     return occupied;
   }
 
-  private void noteAsked(SharedLimit limit) {
+  private void trackDecisions(SharedLimit limit) {
     if (!limit.hasDecisions()) {
       asked.add(limit);
     }

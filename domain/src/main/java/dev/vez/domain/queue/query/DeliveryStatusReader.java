@@ -189,7 +189,7 @@ public final class DeliveryStatusReader {
       return State.PAUSED;
     } else if (queue.counts().consumers() == 0) {
       return State.NO_CONSUMER;
-    } else if (group.fairLimits.isFull(queue)) {
+    } else if (group.quotas.isFull(queue)) {
       return State.LEASE_LIMIT;
     }
     return queue.isDeliverable() ? State.DELIVERING : State.NO_CREDIT;

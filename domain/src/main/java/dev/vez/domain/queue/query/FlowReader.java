@@ -38,7 +38,7 @@ final class FlowReader {
     }
     if (flow.isBlockedByLanes() && flow.oldestLane().name().isEmpty()) {
       for (LaneRecord lane : reader.readLanes(queue, flow.tenant, "", LANES_INSPECTED_MAX)) {
-        flow.noteLane(lane.lane(), lane.waiting(), lane.first());
+        flow.trackLane(lane.lane(), lane.waiting(), lane.first());
       }
     }
     LaneRef lane = flow.oldestLane();

@@ -13,8 +13,8 @@ import dev.vez.domain.queue.state.QueueTenantSettings;
 import dev.vez.domain.queue.stats.LanePage;
 import dev.vez.domain.queue.stats.Stall;
 import dev.vez.domain.record.DelayedMessageRecord;
-import dev.vez.domain.record.KeyState;
 import dev.vez.domain.record.UniqueKeyRecord;
+import dev.vez.domain.record.UniqueKeyState;
 import java.util.LinkedHashMap;
 import org.jspecify.annotations.Nullable;
 
@@ -67,7 +67,7 @@ final class StallRules {
     }
     // Only scheduled messages use their due time as their timestamp; retries and snoozes do not.
     if (row.message().publishedAtMillis() > group.wallMillisAt(nowMicros)) {
-      noteProgress(traits.batch(), nowMicros);
+      recordProgress(traits.batch(), nowMicros);
     }
     return null;
   }
@@ -77,7 +77,7 @@ final class StallRules {
     UniqueKeyRecord key = group.reader.readUniqueKey(flow.queue.id, uniqueKey).orElse(null);
     if (key == null || isPausedOnPurpose(flow)) {
       return null;
-    } else if (key.state() instanceof KeyState.Schedule schedule) {
+    } else if (key.state() instanceof UniqueKeyState.Schedule schedule) {
       return schedule.isPaused() ? null : ofSchedule(key, schedule, nowMicros);
     }
     return key.place().kind() == RowKind.FOLLOW_UP ? ofBatch(key, outer, nowMicros) : null;
@@ -85,10 +85,10 @@ final class StallRules {
 
   /** A batch with a short timeout stalls when half of its remaining time has passed. */
   private @Nullable Stall ofBatch(UniqueKeyRecord key, @Nullable BatchRef outer, long nowMicros) {
-    KeyState.Batch batch = KeyState.Batch.of(key.state());
+    UniqueKeyState.Batch batch = UniqueKeyState.Batch.of(key.state());
     long progressMicros =
         Math.max(batch.progressMicros(), inherited.getOrDefault(key.message(), 0L));
-    noteProgress(outer, progressMicros);
+    recordProgress(outer, progressMicros);
     long idleMillis = (nowMicros - progressMicros) / 1_000;
     long leftMillis = (key.place().micros() - nowMicros) / 1_000;
     return batch.isCancelled() || idleMillis < Math.min(BATCH_IDLE_MILLIS, leftMillis)
@@ -101,7 +101,7 @@ final class StallRules {
             idleMillis);
   }
 
-  private void noteProgress(@Nullable BatchRef batch, long micros) {
+  private void recordProgress(@Nullable BatchRef batch, long micros) {
     if (batch != null) {
       inherited.putLast(batch.id(), Math.max(micros, inherited.getOrDefault(batch.id(), 0L)));
       if (inherited.size() > INHERITED_MAX) {
@@ -111,19 +111,19 @@ final class StallRules {
   }
 
   private @Nullable Stall ofSchedule(
-      UniqueKeyRecord key, KeyState.Schedule schedule, long nowMicros) {
+      UniqueKeyRecord key, UniqueKeyState.Schedule schedule, long nowMicros) {
     long lateMillis = (nowMicros - schedule.dueMicros()) / 1_000;
     if (lateMillis >= OVERDUE_MILLIS) {
       return new Stall(Stall.Kind.OVERDUE_SCHEDULE, key.tenant(), key.uniqueKey(), 0, lateMillis);
     }
-    KeyState.Schedule.Runs runs = schedule.runs();
+    UniqueKeyState.Schedule.Runs runs = schedule.runs();
     long millis =
         Math.max(
             0, group.wallMillisAt(nowMicros) - runs.lastMillis() - schedule.rule().offsetMillis());
     return runs.skippedInRow() >= (millis < GRACE_MILLIS ? MANY_SKIPS : 2)
             && group
                 .reader
-                .readUniqueKey(key.queue(), KeyState.Schedule.runKeyOf(key.uniqueKey()))
+                .readUniqueKey(key.queue(), UniqueKeyState.Schedule.runKeyOf(key.uniqueKey()))
                 .isPresent()
         ? new Stall(
             Stall.Kind.SKIPPING_SCHEDULE,

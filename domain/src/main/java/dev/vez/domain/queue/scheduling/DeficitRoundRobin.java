@@ -110,7 +110,7 @@ public final class DeficitRoundRobin {
   private int deliveriesPerTurn(MessageQueue queue, GroupSettings settings) {
     int equal =
         Math.max(DELIVERIES_PER_TURN_MIN, settings.deliveriesPerEntryMax() / group.queues().size());
-    return Math.max(1, equal / group.fairLimits.queuesOfClient(queue));
+    return Math.max(1, equal / group.quotas.queuesOfClient(queue));
   }
 
   private void serve(MessageQueue queue) {

@@ -93,7 +93,7 @@ public final class Flow extends Ring.Link<Flow> {
     queue.pending += pending;
     lanes = record.lanes();
     queue.inLanes += lanes.waiting();
-    noteIfBlockedByLanes();
+    markIfBlockedByLanes();
     queue.delayed += delayed;
     queue.kinds = queue.kinds.plus(kinds);
     limits.restore(record.limits());
@@ -244,13 +244,13 @@ public final class Flow extends Ring.Link<Flow> {
     lanes = next;
   }
 
-  public void noteLaneTimer(long micros) {
+  public void trackLaneTimer(long micros) {
     setLanes(lanes.withTimersFrom(earlier(lanes.timersFromMicros(), micros)));
     queue.group.wakes.note(this, micros);
   }
 
   /** Notes the current state of a lane, for {@link #oldestLane}. */
-  public void noteLane(String name, long waiting, MessagePosition first) {
+  public void trackLane(String name, long waiting, MessagePosition first) {
     if (name.equals(oldestLane.name())) {
       oldestLane = waiting == 0 ? LaneRef.NONE : new LaneRef(name, first);
     } else if (waiting > 0
@@ -264,12 +264,12 @@ public final class Flow extends Ring.Link<Flow> {
     return pending == 0 && lanes.waiting() > 0;
   }
 
-  /** Returns the oldest lane that {@link #noteLane} has seen with waiting messages. */
+  /** Returns the oldest lane that {@link #trackLane} has seen with waiting messages. */
   public LaneRef oldestLane() {
     return oldestLane;
   }
 
-  private void noteIfBlockedByLanes() {
+  private void markIfBlockedByLanes() {
     if (isBlockedByLanes()) {
       queue.blockedByLanes.put(tenant, this);
     } else if (!queue.blockedByLanes.isEmpty()) {
@@ -364,7 +364,7 @@ public final class Flow extends Ring.Link<Flow> {
   /** Reverts {@link #addDelayed} for the message at a position. */
   public void removeDelayed(Place place, MessagePosition position, MessageMetadata message) {
     countDelayed(place, message, -1);
-    cache.noteRemoved(position);
+    cache.markRemoved(position);
   }
 
   private void countDelayed(Place place, MessageMetadata message, int change) {
@@ -402,7 +402,7 @@ public final class Flow extends Ring.Link<Flow> {
 
   public void removeLease() {
     markDirty();
-    limits.noteEndOfLease();
+    limits.onLeaseEnded();
     leased--;
     unpark();
   }
@@ -477,11 +477,11 @@ public final class Flow extends Ring.Link<Flow> {
     if (delayed == 0) {
       delayedFromMicros = 0;
     }
-    noteIfBlockedByLanes();
+    markIfBlockedByLanes();
     Digest written = new Digest(writtenHigh, writtenLow);
     if (isGone()) {
       queue.flows.remove(tenant);
-      group.fairLimits.remove(this);
+      group.quotas.remove(this);
       group.changes.removeReplaced(queue.sum, written, new RecordKey.OfFlow(queue.id, tenant));
     } else {
       setWritten(group.changes.replace(queue.sum, written, toRecord()));

@@ -141,7 +141,7 @@ final class FlowCache extends Ring.Link<FlowCache> {
     size = 0;
   }
 
-  void noteRemoved(MessagePosition position) {
+  void markRemoved(MessagePosition position) {
     if (removed == null) {
       removed = new TreeSet<>();
     }

@@ -126,7 +126,7 @@ public final class FlowTurns {
   }
 
   /** Adds the worker time of a message to the moving average. */
-  public void noteWorkerTime(long micros) {
+  public void recordWorkerTime(long micros) {
     flow.markDirty();
     long mean = meanMicros == 0 ? FIRST_CHARGE_MICROS : meanMicros;
     meanMicros = Math.max(1, mean + (micros - mean) / MEAN_FRACTION);

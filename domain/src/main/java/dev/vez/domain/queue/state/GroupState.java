@@ -62,8 +62,8 @@ public final class GroupState implements GroupRules {
   private @Nullable GroupSettings settings;
   private QueueId turn = QueueId.NONE;
 
-  public final Erasing erasing = new Erasing(this);
-  public final FairLimits fairLimits = new FairLimits(this);
+  public final ActiveErasure erasing = new ActiveErasure(this);
+  public final QueueQuotas quotas = new QueueQuotas(this);
   public final PendingVerdicts pendingVerdicts = new PendingVerdicts(this);
 
   public final LimitMonitor limitMonitor = new LimitMonitor(this);
@@ -190,7 +190,7 @@ public final class GroupState implements GroupRules {
 
   /** Returns the next queue after this one that can deliver, or null if none can. */
   public @Nullable MessageQueue nextRunnable(QueueId last) {
-    fairLimits.limitLeases();
+    quotas.limitLeases();
     limitMonitor.announceToNext(last);
     if (runnable.isEmpty()) {
       return null;
@@ -293,7 +293,7 @@ public final class GroupState implements GroupRules {
 
   /** Ends recovery: finds the queues that can deliver, and marks the restored flows as clean. */
   public void endRecovery() {
-    fairLimits.limitLeases();
+    quotas.limitLeases();
     dirtyFlows.forEach(Flow::markClean);
     dirtyFlows.clear();
   }
@@ -309,7 +309,7 @@ public final class GroupState implements GroupRules {
   public MessageQueue add(QueueRecord record, Digest sum) {
     MessageQueue queue = new MessageQueue(this, record, sum);
     queues.put(queue.id, queue);
-    fairLimits.add(queue);
+    quotas.add(queue);
     deadLetterTargets.add(queue);
     return queue;
   }
@@ -318,7 +318,7 @@ public final class GroupState implements GroupRules {
   public void delete(MessageQueue queue) {
     queues.remove(queue.id);
     runnable.remove(queue.id);
-    fairLimits.forget(queue);
+    quotas.forget(queue);
     deadLetterTargets.remove(queue);
     checks.forget(queue);
     wakes.forget(queue);

@@ -211,7 +211,7 @@ public final class Lease {
     if (flow.queue.leases.put(message.id(), this) != null) {
       throw new IllegalStateException("Message " + message.id() + " already has a lease");
     }
-    flow.queue.group.fairLimits.add(this);
+    flow.queue.group.quotas.add(this);
   }
 
   /** Removes the lease from its queue and from the store. */
@@ -221,7 +221,7 @@ public final class Lease {
     countVerdict(-1);
     queue.group.changes.removeReplaced(queue.sum, written, new RecordKey.OfLease(queue.id, id));
     queue.leases.remove(message.id());
-    queue.group.fairLimits.remove(this);
+    queue.group.quotas.remove(this);
   }
 
   private void countVerdict(int change) {

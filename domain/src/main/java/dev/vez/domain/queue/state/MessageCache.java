@@ -101,7 +101,7 @@ public final class MessageCache {
     if (item.putIndex != entry.index()) {
       flow.cache.takenFromStore = item.position();
     }
-    discharge(flow, item);
+    releaseBytes(flow, item);
     // Not the position of the next message, even if it is cached: the contents of the cache must
     // not affect a record.
     flow.removePending(item.position().next());
@@ -116,17 +116,17 @@ public final class MessageCache {
   }
 
   private void uncache(Flow flow, MessagePosition position) {
-    flow.cache.noteRemoved(position);
+    flow.cache.markRemoved(position);
     if (flow.cache.unstored != null) {
       flow.cache.unstored.remove(position);
     }
     CachedMessage item = flow.cache.remove(position);
     if (item != null) {
-      discharge(flow, item);
+      releaseBytes(flow, item);
     }
   }
 
-  private void discharge(Flow flow, CachedMessage item) {
+  private void releaseBytes(Flow flow, CachedMessage item) {
     long bytes = Math.min(item.bytes(), flow.cache.bytes);
     flow.cache.bytes -= bytes;
     flow.queue.cachedBytes -= bytes;

@@ -193,9 +193,9 @@ public final class MessageQueue extends Ring.Link<MessageQueue> {
 
   /** Changes its own {@code NAME.dlq}, {@link QueueId#NONE} for none. */
   public void setDeadLetterQueue(QueueId target) {
-    group.fairLimits.unlink(this);
+    group.quotas.unlink(this);
     update(() -> deadLetters = target);
-    group.fairLimits.link(this);
+    group.quotas.link(this);
   }
 
   /** Replaces the last sweep of the same kind. */
@@ -244,7 +244,7 @@ public final class MessageQueue extends Ring.Link<MessageQueue> {
 
   private Flow add(Flow flow) {
     flows.put(flow.tenant, flow);
-    group.fairLimits.add(flow);
+    group.quotas.add(flow);
     return flow;
   }
 
@@ -431,7 +431,7 @@ public final class MessageQueue extends Ring.Link<MessageQueue> {
 
   /** Follows the consumers with credit, the leases and the pause of the queue. */
   void refreshDeliverable() {
-    deliverable = hasCredit() && group.fairLimits.allowsLease(this) && !tenantSettings.isPaused();
+    deliverable = hasCredit() && group.quotas.allowsLease(this) && !tenantSettings.isPaused();
     if (deliverable && !passedOver.isEmpty()) {
       passedOver.forEach(lists -> lists.limit.waiters.resume(lists));
       passedOver.clear();

@@ -130,13 +130,13 @@ public final class SharedLimit {
   }
 
   /** Lets the next {@link #inherit} replace the rate. Returns false if there is no rate. */
-  public boolean disownRate() {
+  public boolean clearOwnRate() {
     isRateInherited |= !hasNoRate;
     return !hasNoRate;
   }
 
   /** Lets the next {@link #inherit} replace the concurrency limit. */
-  public void disownConcurrency() {
+  public void clearOwnConcurrency() {
     isConcurrencyInherited = true;
   }
 

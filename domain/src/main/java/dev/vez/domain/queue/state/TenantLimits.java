@@ -127,7 +127,7 @@ public final class TenantLimits {
   }
 
   /** Notes that this flow may contain a schedule of a bound API key. */
-  public void noteBoundSchedule() {
+  public void markBoundSchedule() {
     flow.markDirty();
     hasBoundSchedules = true;
   }
@@ -219,7 +219,7 @@ public final class TenantLimits {
     }
   }
 
-  void noteEndOfLease() {
+  void onLeaseEnded() {
     if (flow.leased() == concurrencyMax()) {
       leftLimitMicros = nowMicros();
     }

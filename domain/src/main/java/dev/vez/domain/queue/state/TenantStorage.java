@@ -36,7 +36,7 @@ public final class TenantStorage {
   public static @Nullable BacklogFull checkDeadLetters(MessageQueue queue, String tenant) {
     long max = queue.tenantSettings.backlogMax(tenant);
     MessageQueue next = isLimited(queue, tenant) ? queue.deadLetterQueue() : null;
-    for (int i = 0; next != null && i < FairLimits.DEAD_LETTER_QUEUES_MAX; i++) {
+    for (int i = 0; next != null && i < QueueQuotas.DEAD_LETTER_QUEUES_MAX; i++) {
       // A limit of 0 keeps producers out of a dead-letter queue. It must not close the source.
       if (isLimited(next, tenant) && next.tenantSettings.backlogMax(tenant) > 0) {
         max = next.tenantSettings.backlogMax(tenant);

@@ -2,7 +2,7 @@ package dev.vez.domain.queue.stats;
 
 import dev.vez.domain.message.Bytes;
 import dev.vez.domain.message.MessageMetadata;
-import dev.vez.domain.record.KeyState;
+import dev.vez.domain.record.UniqueKeyState;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,13 +19,13 @@ public record JobStatus(
     State state,
     @Nullable MessageMetadata message,
     long dueInMillis,
-    KeyState details,
+    UniqueKeyState details,
     Bytes result,
     String error) {
 
   /** No message has the unique key. */
   public static final JobStatus UNKNOWN =
-      new JobStatus(State.UNKNOWN, null, 0, KeyState.NONE, Bytes.EMPTY, "");
+      new JobStatus(State.UNKNOWN, null, 0, UniqueKeyState.NONE, Bytes.EMPTY, "");
 
   /** The states, as {@code vez.v1.JobState} describes them. */
   public enum State {
@@ -45,7 +45,7 @@ public record JobStatus(
 
   /** Whether there is nothing to wait for, because the message has ended or is unknown. */
   public boolean isFinal() {
-    return state == State.UNKNOWN || details instanceof KeyState.Outcome;
+    return state == State.UNKNOWN || details instanceof UniqueKeyState.Outcome;
   }
 
   /** Returns a copy without what workers have reported: progress, result and error. */
@@ -54,7 +54,7 @@ public record JobStatus(
         state,
         message,
         dueInMillis,
-        details instanceof KeyState.Progress ? KeyState.NONE : details,
+        details instanceof UniqueKeyState.Progress ? UniqueKeyState.NONE : details,
         Bytes.EMPTY,
         "");
   }

@@ -197,7 +197,7 @@ class RedrivesTest {
     die(times(25, "a"));
     group.apply(ALL);
     group.apply(new Tick());
-    assertThat(group.machine.queries().redrivesUnderWay()).containsExactly(DEAD_LETTERS);
+    assertThat(group.machine.queries().redrivesInProgress()).containsExactly(DEAD_LETTERS);
 
     group.apply(new PauseRedrive(DEAD_LETTERS, 3_000));
     group.apply(new PauseRedrive(DEAD_LETTERS, 1_000));
@@ -210,7 +210,7 @@ class RedrivesTest {
     runToTheEnd();
     assertThat(redriven).isEqualTo(25);
     assertThat(group.waiting(QUEUE)).hasSize(25);
-    assertThat(group.machine.queries().redrivesUnderWay()).isEmpty();
+    assertThat(group.machine.queries().redrivesInProgress()).isEmpty();
   }
 
   @Test

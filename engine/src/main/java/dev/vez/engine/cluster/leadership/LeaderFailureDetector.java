@@ -37,7 +37,7 @@ public final class LeaderFailureDetector {
   private final ClusterSetup setup;
   private final MemberView members;
   private final PeerClient peers;
-  private final Supplier<List<ConsensusGroupClient>> groups;
+  private final Supplier<List<RaftAdminClient>> groups;
   private final LongConsumer onDown;
   private final Timers timers;
 
@@ -55,7 +55,7 @@ public final class LeaderFailureDetector {
       ClusterSetup setup,
       MemberView members,
       PeerClient peers,
-      Supplier<List<ConsensusGroupClient>> groups,
+      Supplier<List<RaftAdminClient>> groups,
       LongConsumer onDown,
       Timers timers) {
     this.setup = setup;
@@ -100,25 +100,25 @@ public final class LeaderFailureDetector {
       long node = member.nodeId();
       if (node != setup.nodeId() && !watched.containsKey(node)) {
         String address = member.address();
-        watched.put(node, new Watched(address, peers.watch(address, () -> gone(node))));
+        watched.put(node, new Watched(address, peers.watch(address, () -> onNodeDown(node))));
       }
     }
   }
 
-  private void gone(long node) {
+  private void onNodeDown(long node) {
     LOG.info("Node {} is down", node);
     onDown.accept(node);
     groups.get().forEach(control -> replace(control, node));
   }
 
-  private void replace(ConsensusGroupClient control, long gone) {
+  private void replace(RaftAdminClient control, long onNodeDown) {
     GroupView view = control.viewHere();
-    if (view.leaderNodeId() != gone) {
+    if (view.leaderNodeId() != onNodeDown) {
       return;
     }
-    List<Long> voters = view.voters().stream().filter(node -> node != gone).toList();
+    List<Long> voters = view.voters().stream().filter(node -> node != onNodeDown).toList();
     if (voters.contains(setup.nodeId())) {
-      standInTurn(control, gone, view.term(), voters);
+      scheduleCandidacy(control, onNodeDown, view.term(), voters);
     }
   }
 
@@ -128,7 +128,8 @@ public final class LeaderFailureDetector {
    * has probably lost its own network. It never becomes a candidate, because it could only disturb
    * the others.
    */
-  private void standInTurn(ConsensusGroupClient control, long gone, long term, List<Long> voters) {
+  private void scheduleCandidacy(
+      RaftAdminClient control, long onNodeDown, long term, List<Long> voters) {
     List<Long> others = voters.stream().filter(node -> node != setup.nodeId()).toList();
     CompletionStage<Void> _ =
         control
@@ -149,7 +150,7 @@ public final class LeaderFailureDetector {
                             .count();
                     timers.schedule(
                         TimeUnit.MILLISECONDS.toNanos(ahead * TURN_MILLIS),
-                        () -> standUnlessLed(control, gone, term));
+                        () -> standIfLeaderless(control, onNodeDown, term));
                   }
                 });
   }
@@ -158,8 +159,7 @@ public final class LeaderFailureDetector {
    * Whether another voter becomes a candidate before this node. Ties in log length are broken by
    * list order.
    */
-  private boolean isAhead(
-      ConsensusGroupClient control, long node, long lastIndex, List<Long> voters) {
+  private boolean isAhead(RaftAdminClient control, long node, long lastIndex, List<Long> voters) {
     long here = control.viewHere().lastIndex();
     return lastIndex == here
         ? voters.indexOf(node) < voters.indexOf(setup.nodeId())
@@ -167,10 +167,10 @@ public final class LeaderFailureDetector {
   }
 
   /** Becomes a candidate unless there is another leader by now, or the old one is back. */
-  private void standUnlessLed(ConsensusGroupClient control, long gone, long term) {
+  private void standIfLeaderless(RaftAdminClient control, long onNodeDown, long term) {
     GroupView view = control.viewHere();
-    if (view.leaderNodeId() == 0 || (view.leaderNodeId() == gone && view.term() == term)) {
-      control.reportLeaderDownHere(gone);
+    if (view.leaderNodeId() == 0 || (view.leaderNodeId() == onNodeDown && view.term() == term)) {
+      control.reportLeaderDownHere(onNodeDown);
     }
   }
 }

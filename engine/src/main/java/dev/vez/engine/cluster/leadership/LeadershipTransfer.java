@@ -22,11 +22,10 @@ public final class LeadershipTransfer {
 
   private final long nodeId;
   private final GroupId group;
-  private final ConsensusGroupClient control;
+  private final RaftAdminClient control;
   private final Timers timers;
 
-  public LeadershipTransfer(
-      long nodeId, GroupId group, ConsensusGroupClient control, Timers timers) {
+  public LeadershipTransfer(long nodeId, GroupId group, RaftAdminClient control, Timers timers) {
     this.nodeId = nodeId;
     this.group = group;
     this.control = control;

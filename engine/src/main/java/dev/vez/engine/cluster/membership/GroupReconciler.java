@@ -4,14 +4,14 @@ import dev.vez.domain.command.GroupCommand;
 import dev.vez.domain.record.NamedGroup;
 import dev.vez.domain.record.Placement;
 import dev.vez.engine.catalogue.MemberView;
-import dev.vez.engine.cluster.leadership.ConsensusGroupClient;
+import dev.vez.engine.cluster.leadership.RaftAdminClient;
 import dev.vez.engine.cluster.peer.NodeReports;
 import dev.vez.engine.cluster.peer.NodeState;
-import dev.vez.engine.delivery.QueueGroup;
+import dev.vez.engine.delivery.QueueRuntime;
 import dev.vez.ports.consensus.ChangeResult;
-import dev.vez.ports.consensus.ConsensusGroup;
 import dev.vez.ports.consensus.GroupView;
 import dev.vez.ports.consensus.MembershipChange;
+import dev.vez.ports.consensus.ReplicatedLog;
 import dev.vez.ports.result.Done;
 import dev.vez.ports.result.Rejection;
 import dev.vez.ports.result.Result;
@@ -42,7 +42,7 @@ public final class GroupReconciler {
 
   private static final Logger LOG = LoggerFactory.getLogger(GroupReconciler.class);
 
-  private static final long CALM_NANOS = TimeUnit.SECONDS.toNanos(1);
+  private static final long IDLE_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   /** How long this node's directory may lag before another replica takes over. */
   private static final long LAG_NANOS_MAX = TimeUnit.SECONDS.toNanos(1);
@@ -67,8 +67,8 @@ public final class GroupReconciler {
       Executor executor) {}
 
   private final Context context;
-  private final QueueGroup group;
-  private final ConsensusGroupClient control;
+  private final QueueRuntime group;
+  private final RaftAdminClient control;
   private final DivergenceDetector divergence = new DivergenceDetector();
   private final StallDetector stall = new StallDetector();
   private final Streak lagging;
@@ -91,7 +91,7 @@ public final class GroupReconciler {
    */
   private long committedBefore;
 
-  public GroupReconciler(Context context, QueueGroup group, ConsensusGroupClient control) {
+  public GroupReconciler(Context context, QueueRuntime group, RaftAdminClient control) {
     this.context = context;
     this.group = group;
     this.control = control;
@@ -142,7 +142,7 @@ public final class GroupReconciler {
     if (busyTerm == term) {
       busyTerm = 0;
       attempts = isDone ? 0 : attempts;
-      nextNanos = context.clock().monotonicNanos() + (isDone ? 0 : CALM_NANOS);
+      nextNanos = context.clock().monotonicNanos() + (isDone ? 0 : IDLE_INTERVAL_NANOS);
     }
   }
 
@@ -162,7 +162,7 @@ public final class GroupReconciler {
       awaitedIndex = bestIndex;
       lagging.reset();
     }
-    ConsensusGroup consensus = group.replica().consensus();
+    ReplicatedLog consensus = group.replica().consensus();
     if (lagging.hasLasted(bestIndex > ownIndex && hasReachedFence(best), LAG_NANOS_MAX)
         && consensus != null) {
       LOG.warn(
@@ -193,7 +193,7 @@ public final class GroupReconciler {
         || listed == null) {
       return CompletableFuture.completedFuture(false);
     }
-    Optional<Step> handover = stall.check(group.id(), view, states);
+    Optional<MembershipStep> handover = stall.check(group.id(), view, states);
     if (handover.isPresent()) {
       return take(handover.get());
     }
@@ -209,10 +209,11 @@ public final class GroupReconciler {
         .forEach(each -> steps.add(() -> release(each.nodeId(), placement, term)));
     MembershipPlanner.ofNamed(context.members().all(), placement, view, states).steps().stream()
         // A node behind the fence could not serve, and would only hand the leadership back.
-        .filter(each -> !(each instanceof Step.Transfer(var node)) || hasReachedFence(node))
+        .filter(
+            each -> !(each instanceof MembershipStep.Transfer(var node)) || hasReachedFence(node))
         .forEach(each -> steps.add(() -> take(each)));
     if (isPreferredReady(placement.preferredLeader(), view, states) && steps.isEmpty()) {
-      steps.add(() -> take(new Step.Transfer(placement.preferredLeader())));
+      steps.add(() -> take(new MembershipStep.Transfer(placement.preferredLeader())));
     }
     if (steps.isEmpty()) {
       attempts = 0;
@@ -258,7 +259,7 @@ public final class GroupReconciler {
         .thenApply(result -> result instanceof Result.Accepted<Done>);
   }
 
-  private CompletionStage<Boolean> take(Step step) {
+  private CompletionStage<Boolean> take(MembershipStep step) {
     return step.take(control)
         .thenApply(
             result -> {

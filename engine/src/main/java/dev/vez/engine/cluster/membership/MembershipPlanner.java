@@ -105,8 +105,8 @@ public record MembershipPlanner(
    * Returns the steps that can be taken now, the best first. Each is safe by itself, so another one
    * can be tried after a failure.
    */
-  List<Step> steps() {
-    List<Step> steps = new ArrayList<>();
+  List<MembershipStep> steps() {
+    List<MembershipStep> steps = new ArrayList<>();
     view.members().stream()
         .filter(it -> !isWanted(it) && mayLeave(it))
         .sorted(Comparator.comparing(this::isCurrent).thenComparing(this::isLeader))
@@ -120,9 +120,9 @@ public record MembershipPlanner(
       }
       boolean isLearner = replica.as(LEARNER).equals(present);
       if (replica.role() == VOTER && (present == null || isLearner) && vacancies-- > 0) {
-        steps.add(new Step.Change(new MembershipChange.AddVoter(replica)));
+        steps.add(new MembershipStep.Change(new MembershipChange.AddVoter(replica)));
       } else if (present == null) {
-        steps.add(new Step.Change(new MembershipChange.AddLearner(replica.as(LEARNER))));
+        steps.add(new MembershipStep.Change(new MembershipChange.AddLearner(replica.as(LEARNER))));
       }
     }
     return steps;
@@ -136,7 +136,7 @@ public record MembershipPlanner(
     if (view.leaderNodeId() == 0) {
       return "waiting for a leader, which needs a majority of the voters " + view.voters();
     }
-    List<Step> steps = steps();
+    List<MembershipStep> steps = steps();
     if (!steps.isEmpty()) {
       return "next step: " + steps.getFirst();
     }
@@ -191,13 +191,13 @@ public record MembershipPlanner(
   }
 
   /** A leader first transfers its leadership. */
-  private Stream<Step> leave(GroupMember member) {
+  private Stream<MembershipStep> leave(GroupMember member) {
     return isLeader(member)
         ? wanted.stream()
             .filter(it -> contains(cluster, it.nodeId()) && isCurrent(it))
             .filter(it -> view.members().contains(it.as(VOTER)))
-            .map(it -> new Step.Transfer(it.nodeId()))
-        : Stream.of(new Step.Change(new MembershipChange.Remove(member.nodeId())));
+            .map(it -> new MembershipStep.Transfer(it.nodeId()))
+        : Stream.of(new MembershipStep.Change(new MembershipChange.Remove(member.nodeId())));
   }
 
   private long vacancies() {

@@ -4,10 +4,10 @@ import dev.vez.domain.command.AddMember;
 import dev.vez.domain.id.GroupId;
 import dev.vez.domain.record.MemberRecord;
 import dev.vez.domain.record.Placement;
-import dev.vez.engine.cluster.leadership.ConsensusGroupClient;
+import dev.vez.engine.cluster.leadership.RaftAdminClient;
 import dev.vez.engine.cluster.peer.ClusterSetup;
 import dev.vez.engine.cluster.peer.NodeState;
-import dev.vez.engine.delivery.QueueGroup;
+import dev.vez.engine.delivery.QueueRuntime;
 import dev.vez.engine.upgrade.MachineVersionUpgrader;
 import dev.vez.ports.consensus.ChangeResult;
 import dev.vez.ports.consensus.GroupView;
@@ -39,11 +39,11 @@ public final class MembershipReconciler {
 
   private static final Logger LOG = LoggerFactory.getLogger(MembershipReconciler.class);
 
-  private static final long BUSY_MILLIS = 200;
-  private static final long CALM_MILLIS = 1_000;
+  private static final long BUSY_INTERVAL_MILLIS = 200;
+  private static final long IDLE_INTERVAL_MILLIS = 1_000;
 
   /** Checks between two warnings that this node has no contact with the cluster. */
-  private static final int OUTSIDE_CHECKS = 30;
+  private static final int ISOLATED_CHECKS = 30;
 
   /** Checks between two reports of the progress of a snapshot. */
   private static final int PROGRESS_CHECKS = 10;
@@ -55,9 +55,9 @@ public final class MembershipReconciler {
       new ChangeResult.Failed("no result after " + STEP_MILLIS + " ms");
 
   private final ClusterSetup setup;
-  private final QueueGroup queueGroup;
+  private final QueueRuntime runtime;
   private final BooleanSupplier isLeading;
-  private final ConsensusGroupClient control;
+  private final RaftAdminClient control;
   private final Runnable announce;
   private final Consumer<Map<Long, NodeState>> onStates;
   private final Timers timers;
@@ -74,7 +74,7 @@ public final class MembershipReconciler {
   private volatile CompletableFuture<?> slowStep = CompletableFuture.completedFuture(null);
 
   /** Consecutive checks in which this node had no leader, or was not a member of the group. */
-  private int outside;
+  private int isolatedChecks;
 
   /** Consecutive checks in which this node was copying a snapshot. */
   private int copying;
@@ -91,25 +91,25 @@ public final class MembershipReconciler {
    */
   public MembershipReconciler(
       ClusterSetup setup,
-      QueueGroup queueGroup,
+      QueueRuntime runtime,
       BooleanSupplier isLeading,
-      ConsensusGroupClient control,
+      RaftAdminClient control,
       Runnable announce,
       Consumer<Map<Long, NodeState>> onStates,
       Timers timers) {
     this.setup = setup;
-    this.queueGroup = queueGroup;
+    this.runtime = runtime;
     this.isLeading = isLeading;
     this.control = control;
     this.announce = announce;
     this.onStates = onStates;
     this.timers = timers;
-    this.upgrader = new MachineVersionUpgrader(queueGroup, isLeading, timers);
+    this.upgrader = new MachineVersionUpgrader(runtime, isLeading, timers);
   }
 
   /** Starts the periodic checks. To be called once. */
   public void start() {
-    again(BUSY_MILLIS);
+    scheduleCheck(BUSY_INTERVAL_MILLIS);
   }
 
   /** Stops the periodic checks. */
@@ -122,7 +122,7 @@ public final class MembershipReconciler {
     return divergence.hasDiverged();
   }
 
-  private void again(long delayMillis) {
+  private void scheduleCheck(long delayMillis) {
     if (!stopped) {
       timers.schedule(TimeUnit.MILLISECONDS.toNanos(delayMillis), this::check);
     }
@@ -136,37 +136,37 @@ public final class MembershipReconciler {
       return;
     }
     try {
-      lookOnce();
+      reconcile();
     } catch (RuntimeException | Error e) {
       onFailure(e);
     }
   }
 
   private void onFailure(Throwable failure) {
-    LOG.warn("Membership check failed; retrying in {} ms", CALM_MILLIS, failure);
-    again(CALM_MILLIS);
+    LOG.warn("Membership check failed; retrying in {} ms", IDLE_INTERVAL_MILLIS, failure);
+    scheduleCheck(IDLE_INTERVAL_MILLIS);
   }
 
-  private void lookOnce() {
-    MemberRecord entered = queueGroup.catalogue().members().find(setup.nodeId());
+  private void reconcile() {
+    MemberRecord entered = runtime.catalogue().members().find(setup.nodeId());
     if (entered != null && !entered.equals(setup.self())) {
       announce.run();
     }
     if (!isLeading.getAsBoolean()) {
       divergence.reset();
       reportCopy();
-      tellWhereOutside();
-      again(CALM_MILLIS);
+      warnIfIsolated();
+      scheduleCheck(IDLE_INTERVAL_MILLIS);
       return;
     }
-    outside = 0;
+    isolatedChecks = 0;
     if (entered == null && isAlone()) {
-      enterFounder();
+      addFounder();
       return;
     }
     // A node that is being rebuilt joins again with the release that it had.
     Set<Long> nodes = new TreeSet<>();
-    queueGroup.catalogue().members().withAway().forEach(member -> nodes.add(member.nodeId()));
+    runtime.catalogue().members().withAway().forEach(member -> nodes.add(member.nodeId()));
     control.viewHere().members().forEach(member -> nodes.add(member.nodeId()));
     Set<Long> asked = new TreeSet<>(nodes);
     removedReplicas().forEach(replica -> asked.add(replica.nodeId()));
@@ -183,7 +183,7 @@ public final class MembershipReconciler {
             .handle(
                 (busy, failure) -> {
                   if (failure == null) {
-                    again(busy ? BUSY_MILLIS : CALM_MILLIS);
+                    scheduleCheck(busy ? BUSY_INTERVAL_MILLIS : IDLE_INTERVAL_MILLIS);
                   } else {
                     onFailure(failure);
                   }
@@ -192,7 +192,7 @@ public final class MembershipReconciler {
   }
 
   private void reportCopy() {
-    SnapshotCopy copy = queueGroup.replica().snapshotCopy().orElse(null);
+    SnapshotCopy copy = runtime.replica().snapshotCopy().orElse(null);
     copying = copy == null ? 0 : copying + 1;
     if (copy != null && copying % PROGRESS_CHECKS == 1) {
       LOG.info("Node {} is catching up with the leader, {}", setup.nodeId(), copy.describe());
@@ -203,16 +203,16 @@ public final class MembershipReconciler {
    * Logs a warning if this node has no contact with the cluster. A removed node gets no other
    * notice. A new node is not a member until it has caught up, but receives a snapshot or entries.
    */
-  private void tellWhereOutside() {
-    boolean hasPlace =
-        queueGroup.replica().consensus() == null
-            || (queueGroup.replica().leaderNodeId() != 0
+  private void warnIfIsolated() {
+    boolean hasContact =
+        runtime.replica().consensus() == null
+            || (runtime.replica().leaderNodeId() != 0
                 && control.viewHere().members().stream()
                     .anyMatch(member -> member.nodeId() == setup.nodeId()));
     long before = appliedIndex;
-    appliedIndex = queueGroup.replica().appliedIndex();
-    outside = hasPlace || copying > 0 || appliedIndex > before ? 0 : outside + 1;
-    if (outside == 0 || outside % OUTSIDE_CHECKS != 0) {
+    appliedIndex = runtime.replica().appliedIndex();
+    isolatedChecks = hasContact || copying > 0 || appliedIndex > before ? 0 : isolatedChecks + 1;
+    if (isolatedChecks == 0 || isolatedChecks % ISOLATED_CHECKS != 0) {
       return;
     }
     if (control.viewHere().lastIndex() == 0) {
@@ -239,9 +239,11 @@ public final class MembershipReconciler {
         .allMatch(member -> member.nodeId() == setup.nodeId());
   }
 
-  private void enterFounder() {
+  private void addFounder() {
     CompletionStage<Void> _ =
-        queueGroup.submit(new AddMember(setup.self())).thenAccept(_ -> again(BUSY_MILLIS));
+        runtime
+            .submit(new AddMember(setup.self()))
+            .thenAccept(_ -> scheduleCheck(BUSY_INTERVAL_MILLIS));
   }
 
   /**
@@ -257,21 +259,21 @@ public final class MembershipReconciler {
     if (view.leaderNodeId() != setup.nodeId() || !isLeading.getAsBoolean()) {
       return CompletableFuture.completedFuture(false);
     }
-    List<Step> steps =
+    List<MembershipStep> steps =
         stall
             .check(GroupId.DEFAULT, view, states)
             .map(List::of)
             .orElseGet(
                 MembershipPlanner.ofDefault(
-                        queueGroup.catalogue().members().all(),
-                        queueGroup.catalogue().directory(),
+                        runtime.catalogue().members().all(),
+                        runtime.catalogue().directory(),
                         view,
                         states)
                     ::steps);
     if (steps.isEmpty()) {
       return CompletableFuture.completedFuture(false);
     }
-    Step step = steps.get(failures.get() % steps.size());
+    MembershipStep step = steps.get(failures.get() % steps.size());
     CompletionStage<ChangeResult> result = step.take(control);
     return timers
         .within(STEP_MILLIS, result, NO_RESULT)
@@ -280,13 +282,13 @@ public final class MembershipReconciler {
 
   /** The replicas of named groups on nodes that are no longer members of the cluster. */
   private Stream<Placement.Replica> removedReplicas() {
-    return queueGroup.catalogue().directory().groups().stream()
+    return runtime.catalogue().directory().groups().stream()
         .flatMap(group -> group.placement().leaving().stream())
-        .filter(each -> queueGroup.catalogue().members().find(each.nodeId()) == null);
+        .filter(each -> runtime.catalogue().members().find(each.nodeId()) == null);
   }
 
   private boolean report(
-      Step step,
+      MembershipStep step,
       ChangeResult result,
       CompletionStage<ChangeResult> finalResult,
       Map<Long, NodeState> states) {
@@ -313,7 +315,7 @@ public final class MembershipReconciler {
     return result instanceof ChangeResult.Done;
   }
 
-  private static void reportLate(Step step, ChangeResult result) {
+  private static void reportLate(MembershipStep step, ChangeResult result) {
     if (result instanceof ChangeResult.Failed(var why)) {
       LOG.warn("Failed, will retry: {}: {}; see vez cluster status", step, why);
     } else if (result instanceof ChangeResult.Done) {

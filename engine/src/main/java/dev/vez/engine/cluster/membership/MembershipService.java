@@ -4,7 +4,7 @@ import dev.vez.domain.command.AddMember;
 import dev.vez.domain.command.RemoveMember;
 import dev.vez.domain.id.GroupId;
 import dev.vez.domain.record.MemberRecord;
-import dev.vez.engine.delivery.QueueGroup;
+import dev.vez.engine.delivery.QueueRuntime;
 import dev.vez.ports.result.Done;
 import dev.vez.ports.result.Rejection;
 import dev.vez.ports.result.Result;
@@ -16,10 +16,10 @@ import java.util.function.Supplier;
 /** Adds and removes members of the cluster, if this node leads the group. */
 public final class MembershipService {
 
-  private final QueueGroup queueGroup;
+  private final QueueRuntime runtime;
 
-  public MembershipService(QueueGroup queueGroup) {
-    this.queueGroup = queueGroup;
+  public MembershipService(QueueRuntime runtime) {
+    this.runtime = runtime;
   }
 
   /**
@@ -27,7 +27,7 @@ public final class MembershipService {
    * member now.
    */
   public CompletionStage<Result<Optional<MemberRecord>>> join(MemberRecord member) {
-    return queueGroup
+    return runtime
         .submit(new AddMember(member))
         .thenApply(
             result ->
@@ -52,9 +52,9 @@ public final class MembershipService {
     }
     long basis =
         RemoveMember.basis(
-            nodeId, queueGroup.catalogue().members().all(), queueGroup.catalogue().directory());
+            nodeId, runtime.catalogue().members().all(), runtime.catalogue().directory());
     return Result.then(
-        Result.then(check.get(), _ -> queueGroup.submit(new RemoveMember(nodeId, returns, basis))),
+        Result.then(check.get(), _ -> runtime.submit(new RemoveMember(nodeId, returns, basis))),
         outcome ->
             switch ((RemoveMember.Outcome) outcome) {
               case RemoveMember.Removed() ->

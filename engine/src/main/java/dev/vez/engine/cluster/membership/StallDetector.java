@@ -23,7 +23,7 @@ final class StallDetector {
   private int stalledChecks;
 
   /** Returns a transfer to a voter that has the whole log, once the stall has lasted. */
-  Optional<Step> check(GroupId group, GroupView view, Map<Long, NodeState> states) {
+  Optional<MembershipStep> check(GroupId group, GroupView view, Map<Long, NodeState> states) {
     NodeState own = states.get(view.leaderNodeId());
     boolean isStalled =
         own != null
@@ -41,7 +41,7 @@ final class StallDetector {
         LOG.warn(
             "{}This node has committed nothing for seconds; check its disk", group.logPrefix());
         stalledChecks = 0;
-        return Optional.of(new Step.Transfer(voter));
+        return Optional.of(new MembershipStep.Transfer(voter));
       }
     }
     return Optional.empty();

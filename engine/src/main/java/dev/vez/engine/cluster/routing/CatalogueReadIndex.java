@@ -3,7 +3,7 @@ package dev.vez.engine.cluster.routing;
 import dev.vez.engine.cluster.leadership.LeaderDirectory;
 import dev.vez.engine.cluster.peer.PeerClient;
 import dev.vez.engine.cluster.peer.proto.CatalogueIndexRequest;
-import dev.vez.engine.delivery.QueueGroup;
+import dev.vez.engine.delivery.QueueRuntime;
 import dev.vez.ports.result.Done;
 import dev.vez.ports.result.Rejection;
 import dev.vez.ports.result.Result;
@@ -26,7 +26,7 @@ public final class CatalogueReadIndex {
   /** Maximum time for the leader's answer, and then for applying the log. */
   private static final long LIMIT_MILLIS = 1_000;
 
-  private final QueueGroup queueGroup;
+  private final QueueRuntime runtime;
   private final Supplier<CompletionStage<Result<Long>>> index;
   private final Timers timers;
 
@@ -34,15 +34,15 @@ public final class CatalogueReadIndex {
   private boolean asking;
 
   private CatalogueReadIndex(
-      QueueGroup queueGroup, Timers timers, Supplier<CompletionStage<Result<Long>>> index) {
-    this.queueGroup = queueGroup;
+      QueueRuntime runtime, Timers timers, Supplier<CompletionStage<Result<Long>>> index) {
+    this.runtime = runtime;
     this.timers = timers;
     this.index = index;
   }
 
   /** Creates the read index of {@code default}, which works on any node. */
   public static CatalogueReadIndex ofDefault(
-      QueueGroup group, LeaderDirectory leaders, PeerClient peerClient, Timers timers) {
+      QueueRuntime group, LeaderDirectory leaders, PeerClient peerClient, Timers timers) {
     return new CatalogueReadIndex(
         group,
         timers,
@@ -50,7 +50,7 @@ public final class CatalogueReadIndex {
   }
 
   /** Creates a read index that is rejected unless this node leads the group. */
-  public static CatalogueReadIndex ofLeader(QueueGroup group, Timers timers) {
+  public static CatalogueReadIndex ofLeader(QueueRuntime group, Timers timers) {
     return new CatalogueReadIndex(group, timers, () -> indexHere(group, timers));
   }
 
@@ -87,7 +87,7 @@ public final class CatalogueReadIndex {
             result -> {
               switch (result) {
                 case Result.Accepted<Long>(var wanted) ->
-                    whenShown(wanted, shown -> asked.forEach(each -> each.complete(shown)));
+                    whenVisible(wanted, shown -> asked.forEach(each -> each.complete(shown)));
                 case Result.Rejected<Long>(var reason) ->
                     asked.forEach(each -> each.complete(Result.rejected(certain(reason))));
               }
@@ -95,7 +95,7 @@ public final class CatalogueReadIndex {
             });
   }
 
-  private static CompletionStage<Result<Long>> indexHere(QueueGroup group, Timers timers) {
+  private static CompletionStage<Result<Long>> indexHere(QueueRuntime group, Timers timers) {
     return timers.within(
         LIMIT_MILLIS, group.catalogueIndex(), Result.rejected(new Rejection.LeaderUnknown()));
   }
@@ -112,9 +112,9 @@ public final class CatalogueReadIndex {
             answer -> answer.hasCatalogueIndex() ? answer.getCatalogueIndex() : null);
   }
 
-  private void whenShown(long index, Consumer<Result<Done>> then) {
+  private void whenVisible(long index, Consumer<Result<Done>> then) {
     CompletableFuture<Result<Done>> shown = new CompletableFuture<>();
-    queueGroup.catalogue().whenShown(index, () -> shown.complete(Result.accepted(Done.INSTANCE)));
+    runtime.catalogue().whenVisible(index, () -> shown.complete(Result.accepted(Done.INSTANCE)));
     CompletionStage<Void> _ =
         timers
             .within(LIMIT_MILLIS, shown, Result.rejected(new Rejection.LeaderUnknown()))

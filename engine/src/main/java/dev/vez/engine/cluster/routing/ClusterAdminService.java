@@ -4,7 +4,7 @@ import dev.vez.domain.id.GroupId;
 import dev.vez.domain.record.DirectoryRecord;
 import dev.vez.domain.record.MemberRecord;
 import dev.vez.engine.catalogue.MemberView;
-import dev.vez.engine.cluster.leadership.ConsensusGroupClient;
+import dev.vez.engine.cluster.leadership.RaftAdminClient;
 import dev.vez.engine.cluster.membership.DivergenceDetector;
 import dev.vez.engine.cluster.membership.MembershipPlanner;
 import dev.vez.engine.cluster.membership.MembershipService;
@@ -33,14 +33,14 @@ public final class ClusterAdminService implements ClusterAdmin {
   private final ClusterSetup setup;
   private final MemberView members;
   private final MembershipService membership;
-  private final ConsensusGroupClient control;
+  private final RaftAdminClient control;
   private final NamedGroupPeers namedGroups;
 
   public ClusterAdminService(
       ClusterSetup setup,
       MemberView members,
       MembershipService membership,
-      ConsensusGroupClient control,
+      RaftAdminClient control,
       NamedGroupPeers namedGroups) {
     this.setup = setup;
     this.members = members;

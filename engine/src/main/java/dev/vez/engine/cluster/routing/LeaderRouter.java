@@ -102,7 +102,7 @@ public final class LeaderRouter {
   }
 
   /** Notes that a call has waited for a leader in vain. */
-  public void waitedInVain() {
+  public void recordWaitTimeout() {
     isLost = leaders.known() == LeaderDirectory.NOBODY;
   }
 

@@ -5,8 +5,8 @@ import static dev.vez.engine.cluster.routing.PeerReplies.reply;
 
 import dev.vez.domain.record.MemberRecord;
 import dev.vez.domain.statemachine.MachineVersion;
-import dev.vez.engine.cluster.leadership.ConsensusGroupClient;
 import dev.vez.engine.cluster.leadership.LeaderDirectory;
+import dev.vez.engine.cluster.leadership.RaftAdminClient;
 import dev.vez.engine.cluster.membership.MembershipService;
 import dev.vez.engine.cluster.peer.ClusterSetup;
 import dev.vez.engine.cluster.peer.PeerCodec;
@@ -14,7 +14,7 @@ import dev.vez.engine.cluster.peer.proto.JoinRequest;
 import dev.vez.engine.cluster.peer.proto.JoinResponse;
 import dev.vez.engine.cluster.peer.proto.PeerReply;
 import dev.vez.engine.cluster.peer.proto.RemoveNodeRequest;
-import dev.vez.engine.delivery.QueueGroup;
+import dev.vez.engine.delivery.QueueRuntime;
 import dev.vez.engine.group.ReplicaState;
 import dev.vez.ports.result.Done;
 import dev.vez.ports.result.Rejection;
@@ -27,21 +27,21 @@ import java.util.concurrent.CompletionStage;
 final class MembershipRequestHandler {
 
   private final ClusterSetup setup;
-  private final QueueGroup queueGroup;
+  private final QueueRuntime runtime;
   private final LeaderDirectory leaders;
   private final MembershipService membership;
-  private final ConsensusGroupClient control;
+  private final RaftAdminClient control;
   private final NamedGroupPeers namedGroups;
 
   MembershipRequestHandler(
       ClusterSetup setup,
-      QueueGroup queueGroup,
+      QueueRuntime runtime,
       LeaderDirectory leaders,
       MembershipService membership,
-      ConsensusGroupClient control,
+      RaftAdminClient control,
       NamedGroupPeers namedGroups) {
     this.setup = setup;
-    this.queueGroup = queueGroup;
+    this.runtime = runtime;
     this.leaders = leaders;
     this.membership = membership;
     this.control = control;
@@ -51,11 +51,11 @@ final class MembershipRequestHandler {
   CompletionStage<PeerReply> removeNode(RemoveNodeRequest request) {
     long node = request.getNodeId();
     return leaders.isHere()
-        ? done(membership.remove(node, /* returns= */ true, () -> requireDispensable(node)))
+        ? done(membership.remove(node, /* returns= */ true, () -> requireRemovable(node)))
         : notLeader();
   }
 
-  private CompletionStage<Result<Done>> requireDispensable(long node) {
+  private CompletionStage<Result<Done>> requireRemovable(long node) {
     return control
         .needsDataOf(node)
         .thenCombine(namedGroups.need(node), Boolean::logicalOr)
@@ -103,7 +103,7 @@ final class MembershipRequestHandler {
     if (!leaders.isHere()) {
       return notLeader();
     }
-    MemberRecord existing = queueGroup.catalogue().members().find(member.nodeId());
+    MemberRecord existing = runtime.catalogue().members().find(member.nodeId());
     if (existing != null) {
       // While the old node's removal is being committed, a command would also succeed for a
       // different folder, although the old node is still in the group.
@@ -111,15 +111,15 @@ final class MembershipRequestHandler {
           ? enter(member)
           : answer(CompletableFuture.completedFuture(Result.accepted(Optional.of(existing))));
     }
-    if (queueGroup.catalogue().members().all().isEmpty()
-        && !queueGroup.catalogue().directory().groups().isEmpty()) {
+    if (runtime.catalogue().members().all().isEmpty()
+        && !runtime.catalogue().directory().groups().isEmpty()) {
       // The first member founds the groups of a restored or standalone broker, so it must be the
       // node with their data.
       return notYet("the first node of the cluster is still starting");
     }
     boolean hasReplica =
         control.viewHere().nodes().contains(member.nodeId())
-            || !queueGroup.catalogue().directory().groupsOn(member.nodeId()).isEmpty();
+            || !runtime.catalogue().directory().groupsOn(member.nodeId()).isEmpty();
     return hasReplica
         ? notYet("node ID %d still has a replica".formatted(member.nodeId()))
         : enter(member);

@@ -1,6 +1,6 @@
 package dev.vez.engine.cluster.routing;
 
-import dev.vez.engine.cluster.leadership.ConsensusGroupClient;
+import dev.vez.engine.cluster.leadership.RaftAdminClient;
 import dev.vez.engine.cluster.peer.NodeState;
 import dev.vez.engine.cluster.peer.proto.PeerReply;
 import dev.vez.engine.cluster.peer.proto.PeerRequest;
@@ -16,7 +16,7 @@ public interface NamedGroupPeers {
   /** Handles a checked request that concerns named groups. */
   CompletionStage<PeerReply> handle(PeerRequest request);
 
-  /** Whether any named group {@linkplain ConsensusGroupClient#needsDataOf needs} a node. */
+  /** Whether any named group {@linkplain RaftAdminClient#needsDataOf needs} a node. */
   CompletionStage<Boolean> need(long nodeId);
 
   /**
@@ -26,7 +26,7 @@ public interface NamedGroupPeers {
   CompletionStage<Result<Done>> requireRemovable(long nodeId);
 
   /** Returns the named groups with a replica on this node. */
-  List<ConsensusGroupClient> hosted();
+  List<RaftAdminClient> hosted();
 
   /** Called when the process of another node has ended. */
   void onNodeDown(long nodeId);

@@ -18,7 +18,7 @@ import java.util.concurrent.atomic.AtomicLong;
  */
 public final class OutstandingCallTracker {
 
-  private static final long PATIENCE_MILLIS = 1_000;
+  private static final long GRACE_MILLIS = 1_000;
 
   private final LeaderDirectory leaders;
   private final Timers timers;
@@ -75,7 +75,7 @@ public final class OutstandingCallTracker {
   public void leaderKnown() {
     if (!calls.isEmpty()) {
       timers.schedule(
-          TimeUnit.MILLISECONDS.toNanos(PATIENCE_MILLIS),
+          TimeUnit.MILLISECONDS.toNanos(GRACE_MILLIS),
           () -> {
             long leader = leaders.known();
             if (leader != LeaderDirectory.NOBODY) {

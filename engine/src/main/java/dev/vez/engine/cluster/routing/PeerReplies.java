@@ -1,6 +1,6 @@
 package dev.vez.engine.cluster.routing;
 
-import dev.vez.engine.cluster.leadership.ConsensusGroupClient;
+import dev.vez.engine.cluster.leadership.RaftAdminClient;
 import dev.vez.engine.cluster.peer.PeerCodec;
 import dev.vez.engine.cluster.peer.RejectionCodec;
 import dev.vez.engine.cluster.peer.proto.Empty;
@@ -39,7 +39,7 @@ public final class PeerReplies {
   }
 
   /** Creates a reply with the state of this node in a group. */
-  public static CompletionStage<PeerReply> state(ConsensusGroupClient group) {
+  public static CompletionStage<PeerReply> state(RaftAdminClient group) {
     return group
         .stateHere()
         .thenApply(

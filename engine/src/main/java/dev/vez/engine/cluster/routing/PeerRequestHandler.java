@@ -8,15 +8,15 @@ import dev.vez.domain.command.CatalogueCommand;
 import dev.vez.domain.id.GroupId;
 import dev.vez.domain.message.Bytes;
 import dev.vez.engine.access.ApiKeyChanges;
-import dev.vez.engine.cluster.leadership.ConsensusGroupClient;
 import dev.vez.engine.cluster.leadership.LeaderDirectory;
+import dev.vez.engine.cluster.leadership.RaftAdminClient;
 import dev.vez.engine.cluster.membership.MembershipService;
 import dev.vez.engine.cluster.peer.ClusterSetup;
 import dev.vez.engine.cluster.peer.PeerCodec;
 import dev.vez.engine.cluster.peer.proto.PeerReply;
 import dev.vez.engine.cluster.peer.proto.PeerRequest;
 import dev.vez.engine.codec.LogEntryCodec;
-import dev.vez.engine.delivery.QueueGroup;
+import dev.vez.engine.delivery.QueueRuntime;
 import dev.vez.ports.peers.PeerService;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -29,15 +29,15 @@ public final class PeerRequestHandler implements PeerService {
   private static final Logger LOG = LoggerFactory.getLogger(PeerRequestHandler.class);
 
   private final ClusterSetup setup;
-  private final QueueGroup queueGroup;
+  private final QueueRuntime runtime;
   private final LeaderDirectory leaders;
-  private final ConsensusGroupClient control;
+  private final RaftAdminClient control;
   private final ApiKeyChanges apiKeys;
   private final NamedGroupPeers namedGroups;
   private final MembershipRequestHandler membership;
 
   /** Whether the error about requests from another cluster was logged. */
-  private final AtomicBoolean wasMistaken = new AtomicBoolean();
+  private final AtomicBoolean hasLoggedForeignCluster = new AtomicBoolean();
 
   /** Whether the error about requests with the certificate of another node was logged. */
   private final AtomicBoolean wasSenderWrong = new AtomicBoolean();
@@ -47,20 +47,20 @@ public final class PeerRequestHandler implements PeerService {
    */
   public PeerRequestHandler(
       ClusterSetup setup,
-      QueueGroup queueGroup,
+      QueueRuntime runtime,
       LeaderDirectory leaders,
       MembershipService membership,
-      ConsensusGroupClient control,
+      RaftAdminClient control,
       ApiKeyChanges apiKeys,
       NamedGroupPeers namedGroups) {
     this.setup = setup;
-    this.queueGroup = queueGroup;
+    this.runtime = runtime;
     this.leaders = leaders;
     this.control = control;
     this.apiKeys = apiKeys;
     this.namedGroups = namedGroups;
     this.membership =
-        new MembershipRequestHandler(setup, queueGroup, leaders, membership, control, namedGroups);
+        new MembershipRequestHandler(setup, runtime, leaders, membership, control, namedGroups);
   }
 
   @Override
@@ -71,7 +71,7 @@ public final class PeerRequestHandler implements PeerService {
   private CompletionStage<PeerReply> handle(PeerRequest request) {
     return switch (request.getKindCase()) {
       case CATALOGUE_INDEX ->
-          reply(leaders.hinted(queueGroup.catalogueIndex()), PeerReply.Builder::setCatalogueIndex);
+          reply(leaders.hinted(runtime.catalogueIndex()), PeerReply.Builder::setCatalogueIndex);
       case API_KEY_CHANGE -> changeApiKeys(request.getApiKeyChange());
       case JOIN -> membership.join(request.getJoin());
       case REMOVE_NODE -> membership.removeNode(request.getRemoveNode());
@@ -111,7 +111,7 @@ public final class PeerRequestHandler implements PeerService {
     }
     boolean isNewcomer = request.hasJoin() && request.getClusterId().isEmpty();
     if (!isNewcomer && !request.getClusterId().equals(setup.clusterId())) {
-      if (wasMistaken.compareAndSet(false, true)) {
+      if (hasLoggedForeignCluster.compareAndSet(false, true)) {
         LOG.error(
             "Node {} of cluster {} treats this node as a member, but this node belongs to cluster"
                 + " {}. If this node has lost its disk, it has formed a new cluster because"

@@ -213,15 +213,16 @@ class MembershipPlannerTest {
     }
 
     boolean takeStep(int choice) {
-      List<Step> steps = planner().steps();
+      List<MembershipStep> steps = planner().steps();
       if (!hasMajority() || steps.isEmpty()) {
         return false;
       }
       switch (steps.get(choice % steps.size())) {
-        case Step.Transfer(var node) -> leader = node;
-        case Step.Change(AddVoter(var voter)) -> members.put(voter.nodeId(), voter);
-        case Step.Change(AddLearner(var learner)) -> members.put(learner.nodeId(), learner);
-        case Step.Change(Remove(var node)) -> remove(node);
+        case MembershipStep.Transfer(var node) -> leader = node;
+        case MembershipStep.Change(AddVoter(var voter)) -> members.put(voter.nodeId(), voter);
+        case MembershipStep.Change(AddLearner(var learner)) ->
+            members.put(learner.nodeId(), learner);
+        case MembershipStep.Change(Remove(var node)) -> remove(node);
       }
       assertThat(hasMajority()).as("majority").isTrue();
       assertThat(isRunningVoter(leader)).as("the leader is a voter").isTrue();
