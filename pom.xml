@@ -31,13 +31,12 @@
   <modules>
     <module>domain</module>
     <module>ports</module>
-    <module>ports-testing</module>
+    <module>tests/contracts</module>
     <module>engine</module>
     <module>protos</module>
     <module>adapters-grpc</module>
     <module>adapters-http</module>
     <module>adapters-rocksdb</module>
-    <module>lua-sandbox</module>
     <module>adapters-luaj</module>
     <module>adapters-ratis</module>
     <module>adapters-jraft</module>
@@ -46,9 +45,9 @@
     <module>simulation</module>
     <module>app</module>
     <module>cli</module>
-    <module>system-tests</module>
+    <module>tests/system</module>
     <module>benchmarks</module>
-    <module>tools</module>
+    <module>dist/tools</module>
   </modules>
 
   <properties>
@@ -222,7 +221,7 @@
       </dependency>
       <dependency>
         <groupId>dev.vez</groupId>
-        <artifactId>vez-ports-testing</artifactId>
+        <artifactId>vez-contracts</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
@@ -253,11 +252,6 @@
       <dependency>
         <groupId>dev.vez</groupId>
         <artifactId>vez-adapters-luaj</artifactId>
-        <version>${project.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>dev.vez</groupId>
-        <artifactId>vez-lua-sandbox</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
@@ -875,7 +869,7 @@
         </executions>
       </plugin>
 
-      <!-- The formatter: once, for the whole tree, on the JDK of the toolchain (see tools/Format.java). -->
+      <!-- The formatter: once, for the whole tree, on the JDK of the toolchain (see dist/tools/Format.java). -->
       <plugin>
         <artifactId>maven-dependency-plugin</artifactId>
         <executions>
@@ -927,7 +921,7 @@
                 <argument>--add-exports=jdk.compiler/com.sun.tools.javac.util=ALL-UNNAMED</argument>
                 <argument>-cp</argument>
                 <argument>${project.build.directory}/tools/google-java-format.jar</argument>
-                <argument>${project.basedir}/tools/Format.java</argument>
+                <argument>${project.basedir}/dist/tools/Format.java</argument>
                 <argument>${vez.format}</argument>
                 <argument>${project.basedir}</argument>
               </arguments>

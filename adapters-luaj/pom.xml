@@ -12,10 +12,10 @@
 
   <artifactId>vez-adapters-luaj</artifactId>
   <name>Vez adapter: luaj</name>
-  <description>Hooks, in Lua.</description>
+  <description>Hooks in Lua, and the sandbox that runs them with exact limits of steps and memory.</description>
 
   <properties>
-    <vez.allowed>dev.vez:vez-domain, dev.vez:vez-ports, dev.vez:vez-lua-sandbox, org.luaj:*</vez.allowed>
+    <vez.allowed>dev.vez:vez-domain, dev.vez:vez-ports, org.luaj:*</vez.allowed>
     <!-- mvn -Pfuzz -->
     <vez.fuzz.skip>false</vez.fuzz.skip>
     <vez.fuzz.target>dev.vez.adapters.luaj.ScriptFuzz</vez.fuzz.target>
@@ -33,12 +33,12 @@
     </dependency>
     <dependency>
       <groupId>dev.vez</groupId>
-      <artifactId>vez-ports-testing</artifactId>
+      <artifactId>vez-contracts</artifactId>
       <scope>test</scope>
     </dependency>
     <dependency>
-      <groupId>dev.vez</groupId>
-      <artifactId>vez-lua-sandbox</artifactId>
+      <groupId>org.luaj</groupId>
+      <artifactId>luaj-jse</artifactId>
     </dependency>
     <dependency>
       <groupId>org.slf4j</groupId>

@@ -15,7 +15,7 @@
   <description>The configuration and wiring of a server.</description>
 
   <properties>
-    <vez.banned>dev.vez:vez-simulation, dev.vez:vez-ports-testing, info.picocli:*, software.amazon.awssdk:*</vez.banned>
+    <vez.banned>dev.vez:vez-simulation, dev.vez:vez-contracts, info.picocli:*, software.amazon.awssdk:*</vez.banned>
   </properties>
 
   <dependencies>
@@ -121,7 +121,7 @@
     </dependency>
     <dependency>
       <groupId>dev.vez</groupId>
-      <artifactId>vez-ports-testing</artifactId>
+      <artifactId>vez-contracts</artifactId>
       <scope>test</scope>
     </dependency>
     <dependency>

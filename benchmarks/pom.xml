@@ -15,7 +15,7 @@
   <description>JMH and system benchmarks.</description>
 
   <properties>
-    <vez.banned>dev.vez:vez-simulation, dev.vez:vez-ports-testing</vez.banned>
+    <vez.banned>dev.vez:vez-simulation, dev.vez:vez-contracts</vez.banned>
   </properties>
 
   <dependencies>

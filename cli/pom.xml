@@ -15,7 +15,7 @@
   <description>The program vez: the main class, all commands and the demo.</description>
 
   <properties>
-    <vez.banned>dev.vez:vez-simulation, dev.vez:vez-ports-testing</vez.banned>
+    <vez.banned>dev.vez:vez-simulation, dev.vez:vez-contracts</vez.banned>
   </properties>
 
   <dependencies>
@@ -94,7 +94,7 @@
     </dependency>
     <dependency>
       <groupId>dev.vez</groupId>
-      <artifactId>vez-ports-testing</artifactId>
+      <artifactId>vez-contracts</artifactId>
       <scope>test</scope>
     </dependency>
   </dependencies>

@@ -15,7 +15,7 @@
   <description>The release artifacts, and tests that install and run them. Part of the build with -Pdist only.</description>
 
   <properties>
-    <vez.banned>dev.vez:vez-simulation, dev.vez:vez-ports-testing</vez.banned>
+    <vez.banned>dev.vez:vez-simulation, dev.vez:vez-contracts</vez.banned>
     <!-- -Dquickly skips the tests of the other modules, but a release artifact is always tested. -->
     <maven.test.skip>false</maven.test.skip>
     <groups />
@@ -24,7 +24,7 @@
     <!-- From where the Homebrew formula downloads the archive. -->
     <vez.dist.url>file://${project.build.directory}</vez.dist.url>
     <vez.dist.folder>${project.build.directory}/${vez.dist.name}</vez.dist.folder>
-    <vez.dist.documentation>*.md,docs/**,examples/**,clients/**,protos/**</vez.dist.documentation>
+    <vez.dist.documentation>*.md,.github/**,docs/**,examples/**,clients/**,protos/**</vez.dist.documentation>
   </properties>
 
   <dependencies>
@@ -90,6 +90,7 @@
                   <includes>
                     <include>LICENSE</include>
                     <include>*.md</include>
+                    <include>.github/SECURITY.md</include>
                     <include>docs/**</include>
                     <include>examples/**</include>
                     <include>clients/**</include>
@@ -97,6 +98,7 @@
                   </includes>
                   <!-- What the examples and clients generate or download when they run. -->
                   <excludes>
+                    <exclude>docs/site/**</exclude>
                     <exclude>examples/webhooks/go.sum</exclude>
                     <exclude>examples/*/package-lock.json</exclude>
                     <exclude>examples/sqs/opentofu/.terraform*/**</exclude>
@@ -128,7 +130,7 @@
             <configuration>
               <excludeArtifactIds>vez-cli</excludeArtifactIds>
               <outputDirectory>${vez.dist.folder}/lib</outputDirectory>
-              <!-- tools/Distribution.java changes the copies. -->
+              <!-- dist/tools/Distribution.java changes the copies. -->
               <overWriteReleases>true</overWriteReleases>
               <overWriteSnapshots>true</overWriteSnapshots>
             </configuration>
@@ -231,7 +233,7 @@
             <configuration>
               <executable>java</executable>
               <arguments>
-                <argument>${project.basedir}/../tools/Distribution.java</argument>
+                <argument>${project.basedir}/tools/Distribution.java</argument>
                 <argument>${vez.dist.folder}</argument>
                 <argument>${project.build.outputTimestamp}</argument>
               </arguments>
@@ -247,7 +249,7 @@
               <executable>java</executable>
               <arguments>
                 <argument>-DwheelsOnly=${vez.dist.wheelsOnly}</argument>
-                <argument>${project.basedir}/../tools/Packages.java</argument>
+                <argument>${project.basedir}/tools/Packages.java</argument>
                 <argument>${project.basedir}/..</argument>
                 <argument>${project.build.directory}</argument>
                 <argument>${project.version}</argument>
@@ -483,6 +485,7 @@
                   <exclude>lib/client.*</exclude>
                   <exclude>monitoring/**</exclude>
                   <exclude>*.md</exclude>
+                  <exclude>.github/**</exclude>
                   <exclude>docs/**</exclude>
                   <exclude>examples/**</exclude>
                   <exclude>clients/**</exclude>

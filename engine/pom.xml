@@ -30,7 +30,7 @@
     </dependency>
     <dependency>
       <groupId>dev.vez</groupId>
-      <artifactId>vez-ports-testing</artifactId>
+      <artifactId>vez-contracts</artifactId>
       <scope>test</scope>
     </dependency>
     <dependency>

@@ -15,7 +15,7 @@
   <description>Deterministic simulation of a cluster.</description>
 
   <properties>
-    <vez.allowed>dev.vez:vez-domain, dev.vez:vez-ports, dev.vez:vez-ports-testing, dev.vez:vez-engine</vez.allowed>
+    <vez.allowed>dev.vez:vez-domain, dev.vez:vez-ports, dev.vez:vez-contracts, dev.vez:vez-engine</vez.allowed>
   </properties>
 
   <dependencies>
@@ -33,7 +33,7 @@
     </dependency>
     <dependency>
       <groupId>dev.vez</groupId>
-      <artifactId>vez-ports-testing</artifactId>
+      <artifactId>vez-contracts</artifactId>
     </dependency>
     <dependency>
       <groupId>info.picocli</groupId>

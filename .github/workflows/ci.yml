@@ -55,7 +55,7 @@ jobs:
       - if: inputs.release
         name: Set the address
         run: |
-          tools/release address "$GITHUB_SERVER_URL/$GITHUB_REPOSITORY"
+          dist/tools/release address "$GITHUB_SERVER_URL/$GITHUB_REPOSITORY"
           # Otherwise, "vez --version" would call the commit dirty.
           git diff --name-only -z | git update-index --assume-unchanged -z --stdin
           echo "VEZ_DIST_URL=$GITHUB_SERVER_URL/$GITHUB_REPOSITORY/releases/download/$GITHUB_REF_NAME" >>"$GITHUB_ENV"
@@ -77,7 +77,7 @@ jobs:
           name: reports ${{ inputs.steps }}
           path: |
             **/target/**/*-reports
-            system-tests/target/brokers/**/*.log
-            system-tests/target/brokers/**/history*.txt
+            tests/system/target/brokers/**/*.log
+            tests/system/target/brokers/**/history*.txt
             */target/fuzz/crash-*
             */target/fuzz/timeout-*

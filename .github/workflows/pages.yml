@@ -26,10 +26,10 @@ jobs:
       - uses: actions/setup-node@v5
         with:
           node-version: 20
-      - run: site/build
+      - run: docs/site/build
       - uses: actions/upload-pages-artifact@v4
         with:
-          path: site/target/html
+          path: target/site/html
 
   publish:
     needs: build

@@ -48,7 +48,7 @@ jobs:
         with:
           name: packages
           path: dist/target/quick
-      - run: rm dist/target/quick/{vez-server-linux-x64-*,vez_server-*} && tools/release server
+      - run: rm dist/target/quick/{vez-server-linux-x64-*,vez_server-*} && dist/tools/release server
       - run: JAVA_HOME=$JAVA_HOME_17_ARM64 dist/check
       - uses: actions/upload-artifact@v4
         with:
@@ -87,7 +87,7 @@ jobs:
           path: dist/target/quick
       - name: Give the Go module its address
         run: |
-          tools/release address "$GITHUB_SERVER_URL/$GITHUB_REPOSITORY"
+          dist/tools/release address "$GITHUB_SERVER_URL/$GITHUB_REPOSITORY"
           git diff --quiet || git -c user.name=Release -c user.email=release@invalid commit --all --message "Set the address"
       - uses: actions/attest-build-provenance@v3
         with:
@@ -100,7 +100,7 @@ jobs:
           NODE_AUTH_TOKEN: ${{ secrets.NPM_TOKEN }}
         run: |
           gpg --batch --import <<<"$GPG_PRIVATE_KEY"
-          tools/release publish
+          dist/tools/release publish
       - id: image
         run: |
           name=ghcr.io/${GITHUB_REPOSITORY,,}

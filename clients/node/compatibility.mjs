@@ -1,4 +1,4 @@
-// Reports breaking changes of the type declarations: `compatibility.mjs OLD_FOLDER NEW_FOLDER`. See tools/compatibility.
+// Reports breaking changes of the type declarations: `compatibility.mjs OLD_FOLDER NEW_FOLDER`. See dist/tools/compatibility.
 //
 // It compares syntax, because TypeScript's assignability overlooks a removed option or a narrowed method parameter. The
 // only changes that pass are new declarations, overloads, members, optional parameters and string literals in unions.

@@ -1,4 +1,4 @@
-"""Reports breaking changes of the public API: ``compatibility.py OLD_FOLDER NEW_FOLDER``. See tools/compatibility."""
+"""Reports breaking changes of the public API, for dist/tools/compatibility: ``compatibility.py OLD NEW`` (folders)."""
 
 import re
 import sys

@@ -133,7 +133,7 @@
           </annotationProcessorPaths>
         </configuration>
       </plugin>
-      <!-- tools/Packages.java needs the libraries for the Javadoc. -->
+      <!-- dist/tools/Packages.java needs the libraries for the Javadoc. -->
       <plugin>
         <artifactId>maven-dependency-plugin</artifactId>
         <executions>
