@@ -9,8 +9,7 @@ import picocli.CommandLine.Mixin;
 @Command(
     name = "config",
     description =
-        "Manages the runtime configuration: values for scripts, and settings under their"
-            + " Fila names.",
+        "Manages the runtime configuration: values for scripts, and Fila's throttle keys.",
     synopsisSubcommandLabel = "COMMAND",
     subcommands = {ConfigSetCommand.class, ConfigGetCommand.class, ConfigListCommand.class})
 public final class ConfigCommand {

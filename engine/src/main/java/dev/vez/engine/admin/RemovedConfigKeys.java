@@ -21,10 +21,10 @@ public final class RemovedConfigKeys {
       List.of(
           Pattern.compile(
               "queue\\.(?<queue>.+)(?<key>)\\.(?<word>max_attempts|max_retry_delay_ms|fair_by|max_per_consumer)"),
-          Pattern.compile("(?<word>paused)\\.(?<queue>[^/]+)(?<key>)"),
+          Pattern.compile("(?<word>paused)\\.(?<queue>[^/]+)(?:/\\*)?(?<key>)"),
           Pattern.compile("(?<word>backlog|concurrency|throttle)\\.(?<queue>[^/]+)/\\*(?<key>)"),
           Pattern.compile(
-              "(?<word>backlog|concurrency|paused|weight)\\.(?<queue>[^/]+)/(?<key>[^*]+)"),
+              "(?<word>backlog|concurrency|paused|weight)\\.(?<queue>[^/]+)/(?<key>.+)"),
           Pattern.compile("(?<word>concurrency)\\.(?<queue>)(?<key>[^/]+)"));
 
   private static final Pattern PLAIN_WORD = Pattern.compile("[\\w.,:/-]+");

@@ -182,6 +182,8 @@ class ConfigParserTest {
           queue.jobs.max_attempts | "" | queue reset jobs --max-attempts
           queue.jobs.max_retry_delay_ms | 500 | queue set jobs --max-retry-delay 500ms
           paused.jobs | true | queue pause jobs
+          paused.jobs/* | true | queue pause jobs
+          concurrency.jobs/a*b | 2 | tenant set jobs 'a*b' --concurrency 2
           paused.jobs | "" | queue resume jobs
           paused.jobs/a/b | false | tenant resume jobs a/b
           backlog.jobs/* | 9 | queue set jobs --tenant-backlog 9

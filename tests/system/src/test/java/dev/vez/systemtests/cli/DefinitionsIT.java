@@ -103,19 +103,15 @@ final class DefinitionsIT {
   @Test
   @Tag("extended")
   void shouldExportMoreEntriesThanOneListHolds() throws IOException {
-    StringBuilder toml = new StringBuilder("format_version = 1\nconfig.zone = 'eu'\n[queues.q]\n");
-    // Each tenant has five entries under Fila's names, which all precede "zone".
-    for (int i = 0; i <= ConfigAdmin.ENTRIES_MAX / 5; i++) {
-      toml.append("tenants.t" + i)
-          .append(" = { concurrency = 1, rate = 1, backlog = 1, weight = 2, paused = true }\n");
+    StringBuilder toml = new StringBuilder("format_version = 1\n[config]\nzone = 'eu'\n");
+    for (int i = 0; i < ConfigAdmin.ENTRIES_MAX; i++) {
+      toml.append("plan" + i + " = 'gold'\n");
     }
     Path file = Files.writeString(folder.resolve("vez.toml"), toml);
     Broker broker = start();
     done(broker, "import", file, "--yes");
 
-    assertThat(broker.vez("export"))
-        .contains("[queues.q.tenants.t2000]")
-        .endsWith("[config]\nzone = \"eu\"\n");
+    assertThat(broker.vez("export")).contains("plan9999 = ").endsWith("zone = \"eu\"\n");
   }
 
   @Test
