@@ -34,11 +34,8 @@ final class QueueSetCommand extends ValuesCommand {
               + " script's output for the first messages of each tenant, up to 100 in total.")
   private boolean dryRun;
 
-  private String queue = "";
-
   @Override
   protected void check() {
-    queue = target().getQueue();
     super.check();
     if (!hasValues()) {
       throw usageError("Nothing to change; specify at least one setting");
@@ -63,7 +60,7 @@ final class QueueSetCommand extends ValuesCommand {
     }
     PreviewScriptRequest request =
         PreviewScriptRequest.newBuilder()
-            .setQueue(queue)
+            .setQueue(target().getQueue())
             .setOnEnqueueScript(given().getOnEnqueue())
             .build();
     print(

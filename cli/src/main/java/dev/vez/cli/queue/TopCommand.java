@@ -144,12 +144,12 @@ public final class TopCommand extends BrokerCommand {
   }
 
   private void show(Consumer<PrintWriter> drawing) {
-    StringWriter picture = new StringWriter();
-    drawing.accept(new PrintWriter(picture));
+    StringWriter frame = new StringWriter();
+    drawing.accept(new PrintWriter(frame));
     if (once || !isTerminal()) {
-      out().print(picture);
+      out().print(frame);
     } else {
-      out().print(START_FRAME + picture.toString().replace("\n", END_LINE) + END_FRAME);
+      out().print(START_FRAME + frame.toString().replace("\n", END_LINE) + END_FRAME);
     }
     out().flush();
   }

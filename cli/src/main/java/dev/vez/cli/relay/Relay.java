@@ -116,24 +116,24 @@ final class Relay {
 
   private void relay(List<Row> rows, OutboxSql table, GroupStreams streams, Deadline deadline)
       throws SQLException, InterruptedException {
-    RowPublisher round = new RowPublisher();
+    RowPublisher publisher = new RowPublisher();
     Deadline slow = Deadline.after(1, TimeUnit.SECONDS);
     boolean wasFast = false;
     try {
-      round.publish(rows, streams, deadline);
+      publisher.publish(rows, streams, deadline);
       wasFast = !slow.isExpired();
     } finally {
       turns.adapt(wasFast);
-      commit(table, round);
+      commit(table, publisher);
     }
   }
 
-  private void commit(OutboxSql table, RowPublisher round) throws SQLException {
-    table.settle(round.published(), round.errors());
+  private void commit(OutboxSql table, RowPublisher publisher) throws SQLException {
+    table.settle(publisher.published(), publisher.errors());
     table.commit();
-    published.addAndGet(round.published().size());
-    if (!round.errors().isEmpty()) {
-      RowError error = round.errors().getFirst();
+    published.addAndGet(publisher.published().size());
+    if (!publisher.errors().isEmpty()) {
+      RowError error = publisher.errors().getFirst();
       rowLog.log(
           System.nanoTime(),
           _ ->

@@ -5,7 +5,6 @@ import dev.vez.client.ClientOptions;
 import dev.vez.client.VezException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
 
@@ -21,29 +20,23 @@ public abstract class BrokerCommand extends BaseCommand {
   @Override
   public final Integer call() {
     check();
-    try (BrokerSession session = withSources(this::connect)) {
+    try (BrokerSession session = connect()) {
       run(session);
     }
     return 0;
   }
 
+  /** Errors name the variables or the context in use. */
   private BrokerSession connect() {
     BrokerOptions options = BrokerOptions.of(spec());
-    ClientOptions client = options.client();
-    if (options.exposesApiKey(client)) {
-      note(
-          "Warning: the API key is sent in clear text; use an https:// address"
-              + options.sources());
-    }
-    return connectWithRetries(options, client);
-  }
-
-  /** Runs a step whose errors name the variables or the context in use. */
-  private <T> T withSources(Supplier<T> step) {
     String sources = "";
     try {
-      sources = BrokerOptions.of(spec()).sources();
-      return step.get();
+      sources = options.sources();
+      ClientOptions client = options.client();
+      if (options.exposesApiKey(client)) {
+        note("Warning: the API key is sent in clear text; use an https:// address" + sources);
+      }
+      return connectWithRetries(options, client);
     } catch (IllegalArgumentException notValid) {
       throw usageError(notValid.getMessage() + sources);
     } catch (CommandFailure failure) {
