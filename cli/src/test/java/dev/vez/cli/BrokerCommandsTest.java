@@ -1,5 +1,6 @@
 package dev.vez.cli;
 
+import static dev.vez.cli.Invocation.printed;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
@@ -69,8 +70,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -94,14 +94,9 @@ final class BrokerCommandsTest {
 
   private static final Target ORDERS = Target.newBuilder().setQueue("orders").build();
 
-  private final CannedBroker broker = new CannedBroker();
+  @AutoClose private final CannedBroker broker = new CannedBroker();
 
   @TempDir private Path folder;
-
-  @AfterEach
-  void stop() {
-    broker.close();
-  }
 
   @Test
   void shouldCreateAQueueWithoutReplacingItsDeclaration() {
@@ -1454,13 +1449,7 @@ final class BrokerCommandsTest {
   }
 
   private Invocation vez(String... args) {
-    return Invocation.of(
-        Stream.concat(Stream.of("--addr", broker.address()), Stream.of(args))
-            .toArray(String[]::new));
-  }
-
-  private static Invocation printed(String out) {
-    return new Invocation(0, out, "");
+    return broker.vez(args);
   }
 
   private static String noBroker(String address) {

@@ -7,7 +7,7 @@ import dev.vez.protos.vez.v1.Checkpoint;
 import dev.vez.protos.vez.v1.CheckpointFile;
 import dev.vez.protos.vez.v1.Version;
 import java.nio.file.Path;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -18,12 +18,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Timeout(60)
 final class BrokerVersionTest {
 
-  private final CannedBroker broker = new CannedBroker();
-
-  @AfterEach
-  void stop() {
-    broker.close();
-  }
+  @AutoClose private final CannedBroker broker = new CannedBroker();
 
   @ParameterizedTest
   @ValueSource(
@@ -50,8 +45,7 @@ final class BrokerVersionTest {
             .addFiles(CheckpointFile.newBuilder().setName("CURRENT").setRevision("1"))
             .build();
 
-    Invocation created =
-        Invocation.of("backup", "create", folder.toString(), "--addr", broker.address());
+    Invocation created = broker.vez("backup", "create", folder.toString());
     Invocation verified = Invocation.of("backup", "verify", folder.toString());
 
     assertThat(created.err()).isEmpty();
@@ -65,7 +59,7 @@ final class BrokerVersionTest {
     broker.version = supporting(1, 99);
 
     assertRejected("export", "runs vez 9.9.9");
-    assertThat(Invocation.of("queue", "list", "--addr", broker.address()).code()).isZero();
+    assertThat(broker.vez("queue", "list").code()).isZero();
   }
 
   private static Version supporting(int oldest, int newest) {
@@ -77,7 +71,7 @@ final class BrokerVersionTest {
   }
 
   private void assertRejected(String command, String brokerVersion) {
-    Invocation run = Invocation.of((command + " --addr " + broker.address()).split(" "));
+    Invocation run = broker.vez(command.split(" "));
 
     assertThat(run.code()).as(run.err()).isEqualTo(1);
     assertThat(run.err())

@@ -1,90 +1,77 @@
 package dev.vez.cli;
 
+import static io.grpc.stub.ServerCalls.asyncBidiStreamingCall;
+import static io.grpc.stub.ServerCalls.asyncUnaryCall;
+
 import com.google.protobuf.ByteString;
 import com.google.protobuf.MessageLite;
-import dev.vez.protos.vez.v1.CancelAllRequest;
 import dev.vez.protos.vez.v1.CancelAllResponse;
-import dev.vez.protos.vez.v1.CancelRequest;
 import dev.vez.protos.vez.v1.CancelResponse;
 import dev.vez.protos.vez.v1.CancelResult;
 import dev.vez.protos.vez.v1.Checkpoint;
 import dev.vez.protos.vez.v1.ClusterAdminGrpc;
-import dev.vez.protos.vez.v1.CreateCheckpointRequest;
-import dev.vez.protos.vez.v1.DeclareRequest;
-import dev.vez.protos.vez.v1.DeleteQueueRequest;
 import dev.vez.protos.vez.v1.DeleteQueueResponse;
 import dev.vez.protos.vez.v1.Delivery;
-import dev.vez.protos.vez.v1.ExplainRequest;
 import dev.vez.protos.vez.v1.ExplainResponse;
 import dev.vez.protos.vez.v1.Failure;
-import dev.vez.protos.vez.v1.GetConfigRequest;
 import dev.vez.protos.vez.v1.GetConfigResponse;
-import dev.vez.protos.vez.v1.GetStatusRequest;
 import dev.vez.protos.vez.v1.GetStatusResponse;
-import dev.vez.protos.vez.v1.GetVersionRequest;
 import dev.vez.protos.vez.v1.GroupInfo;
-import dev.vez.protos.vez.v1.ListConfigRequest;
 import dev.vez.protos.vez.v1.ListConfigResponse;
-import dev.vez.protos.vez.v1.ListGroupsRequest;
 import dev.vez.protos.vez.v1.ListGroupsResponse;
-import dev.vez.protos.vez.v1.ListLanesRequest;
 import dev.vez.protos.vez.v1.ListLanesResponse;
-import dev.vez.protos.vez.v1.ListQueuesRequest;
 import dev.vez.protos.vez.v1.ListQueuesResponse;
-import dev.vez.protos.vez.v1.LookupRequest;
 import dev.vez.protos.vez.v1.LookupResponse;
 import dev.vez.protos.vez.v1.Message;
 import dev.vez.protos.vez.v1.NewMessage;
-import dev.vez.protos.vez.v1.OverrideRequest;
-import dev.vez.protos.vez.v1.PauseRequest;
 import dev.vez.protos.vez.v1.PauseResponse;
-import dev.vez.protos.vez.v1.PeekMessagesRequest;
 import dev.vez.protos.vez.v1.PeekMessagesResponse;
-import dev.vez.protos.vez.v1.PreviewScriptRequest;
 import dev.vez.protos.vez.v1.PreviewScriptResponse;
 import dev.vez.protos.vez.v1.PublishRequest;
 import dev.vez.protos.vez.v1.PublishResponse;
 import dev.vez.protos.vez.v1.PublishResult;
 import dev.vez.protos.vez.v1.PublishStatus;
-import dev.vez.protos.vez.v1.PurgeMessagesRequest;
 import dev.vez.protos.vez.v1.PurgeMessagesResponse;
 import dev.vez.protos.vez.v1.ReceiveRequest;
 import dev.vez.protos.vez.v1.ReceiveResponse;
-import dev.vez.protos.vez.v1.RedriveRequest;
 import dev.vez.protos.vez.v1.RedriveResponse;
-import dev.vez.protos.vez.v1.SetConfigRequest;
 import dev.vez.protos.vez.v1.SetConfigResponse;
 import dev.vez.protos.vez.v1.SettingsView;
 import dev.vez.protos.vez.v1.SettleRequest;
 import dev.vez.protos.vez.v1.SettleResponse;
 import dev.vez.protos.vez.v1.SettleStatus;
-import dev.vez.protos.vez.v1.StopJobRequest;
 import dev.vez.protos.vez.v1.StopJobResponse;
 import dev.vez.protos.vez.v1.Target;
-import dev.vez.protos.vez.v1.TransferLeadershipRequest;
 import dev.vez.protos.vez.v1.TransferLeadershipResponse;
 import dev.vez.protos.vez.v1.Version;
 import dev.vez.protos.vez.v1.VezAdminGrpc;
 import dev.vez.protos.vez.v1.VezServiceGrpc;
 import io.grpc.ForwardingServerCall;
 import io.grpc.Grpc;
+import io.grpc.HandlerRegistry;
 import io.grpc.InsecureServerCredentials;
 import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
 import io.grpc.Server;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
+import io.grpc.ServerMethodDefinition;
 import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Function;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** A fake broker on a free port. It records requests and returns the responses set by the test. */
@@ -136,6 +123,7 @@ final class CannedBroker implements AutoCloseable {
   /** Number of calls for messages that fail as in a restart. */
   final AtomicInteger unavailable = new AtomicInteger();
 
+  private final Map<String, ServerMethodDefinition<?, ?>> methods = new HashMap<>();
   private final Server server;
 
   CannedBroker() {
@@ -148,12 +136,11 @@ final class CannedBroker implements AutoCloseable {
    */
   CannedBroker(int port, GetStatusResponse... statuses) {
     clusterStatuses.addAll(List.of(statuses));
+    addMethods();
     server =
         Grpc.newServerBuilderForPort(port, InsecureServerCredentials.create())
             .intercept(new Tokens())
-            .addService(new VezAdmin())
-            .addService(new Cluster())
-            .addService(new Streams())
+            .fallbackHandlerRegistry(new Methods())
             .build();
     try {
       server.start();
@@ -166,9 +153,91 @@ final class CannedBroker implements AutoCloseable {
     return "http://localhost:" + server.getPort();
   }
 
+  /** Runs the command line against this broker. */
+  Invocation vez(String... args) {
+    return Invocation.of(
+        Stream.concat(Stream.of("--addr", address()), Stream.of(args)).toArray(String[]::new));
+  }
+
   @Override
   public void close() {
     server.shutdownNow();
+  }
+
+  private void addMethods() {
+    on(ClusterAdminGrpc.getGetStatusMethod(), _ -> next(clusterStatuses));
+    on(
+        ClusterAdminGrpc.getTransferLeadershipMethod(),
+        _ -> TransferLeadershipResponse.getDefaultInstance());
+    on(VezAdminGrpc.getCreateCheckpointMethod(), _ -> checkpoint);
+    on(VezAdminGrpc.getDeclareMethod(), _ -> SettingsView.getDefaultInstance());
+    on(VezAdminGrpc.getOverrideMethod(), _ -> overridden);
+    on(VezAdminGrpc.getDeleteQueueMethod(), _ -> DeleteQueueResponse.getDefaultInstance());
+    on(VezAdminGrpc.getListQueuesMethod(), _ -> queues);
+    on(
+        VezAdminGrpc.getRedriveMethod(),
+        _ -> RedriveResponse.newBuilder().setRedriven(redriven).build());
+    on(VezAdminGrpc.getSetConfigMethod(), _ -> SetConfigResponse.getDefaultInstance());
+    on(
+        VezAdminGrpc.getGetConfigMethod(),
+        _ -> GetConfigResponse.newBuilder().setValue(configValue).build());
+    on(VezAdminGrpc.getListConfigMethod(), _ -> config);
+    on(VezAdminGrpc.getExplainMethod(), _ -> explanation);
+    on(VezAdminGrpc.getStopJobMethod(), _ -> StopJobResponse.getDefaultInstance());
+    on(VezAdminGrpc.getPauseMethod(), _ -> PauseResponse.getDefaultInstance());
+    on(
+        VezAdminGrpc.getPurgeMessagesMethod(),
+        _ -> PurgeMessagesResponse.newBuilder().setPurged(redriven).build());
+    on(VezAdminGrpc.getPreviewScriptMethod(), _ -> previews);
+    on(VezAdminGrpc.getPeekMessagesMethod(), _ -> next(peeked));
+    on(VezServiceGrpc.getSettleMessagesMethod(), this::resultOf);
+    on(VezServiceGrpc.getLookupMethod(), _ -> lookups.remove());
+    on(
+        VezServiceGrpc.getCancelMethod(),
+        _ -> CancelResponse.newBuilder().addResults(CancelResult.CANCEL_RESULT_RUNNING).build());
+    on(
+        VezServiceGrpc.getCancelAllMethod(),
+        _ -> CancelAllResponse.newBuilder().setCancelled(redriven).build());
+
+    // These record no request, or have logic of their own.
+    add(
+        VezAdminGrpc.getListGroupsMethod(),
+        asyncUnaryCall(
+            (_, to) -> reply(ListGroupsResponse.newBuilder().addAllGroups(groups).build(), to)));
+    add(VezAdminGrpc.getListLanesMethod(), asyncUnaryCall((_, to) -> reply(lanes, to)));
+    add(VezAdminGrpc.getGetVersionMethod(), asyncUnaryCall((_, to) -> getVersion(to)));
+    add(VezAdminGrpc.getGetSettingsMethod(), asyncUnaryCall(this::getSettings));
+    add(VezServiceGrpc.getReceiveMethod(), asyncUnaryCall(this::receive));
+    add(VezServiceGrpc.getPublishMethod(), asyncBidiStreamingCall(this::publish));
+  }
+
+  /** Adds a method that records its requests, and fails while {@link #failure} is set. */
+  private <Q extends MessageLite, R> void on(
+      MethodDescriptor<Q, R> method, Function<Q, R> response) {
+    add(method, asyncUnaryCall((request, to) -> answer(request, response.apply(request), to)));
+  }
+
+  private <Q, R> void add(MethodDescriptor<Q, R> method, ServerCallHandler<Q, R> handler) {
+    methods.put(method.getFullMethodName(), ServerMethodDefinition.create(method, handler));
+  }
+
+  private static <R> R next(Queue<R> responses) {
+    return responses.size() > 1 ? responses.remove() : responses.element();
+  }
+
+  private SettleResponse resultOf(SettleRequest request) {
+    SettleResponse.Builder response =
+        SettleResponse.newBuilder().setSequence(request.getSequence());
+    Failure told = settleFailure;
+    if (told != null) {
+      return response.setFailure(told).build();
+    }
+    for (int i = request.getAcksCount() + request.getNacksCount() + request.getExtendsCount();
+        i > 0;
+        i--) {
+      response.addResults(settled);
+    }
+    return response.build();
   }
 
   private <R> void answer(MessageLite request, R response, StreamObserver<R> observer) {
@@ -178,8 +247,89 @@ final class CannedBroker implements AutoCloseable {
       observer.onError(told.asRuntimeException());
       return;
     }
+    reply(response, observer);
+  }
+
+  private static <R> void reply(R response, StreamObserver<R> observer) {
     observer.onNext(response);
     observer.onCompleted();
+  }
+
+  private void getVersion(StreamObserver<Version> to) {
+    Version known = version;
+    if (known == null) {
+      to.onError(Status.UNIMPLEMENTED.asRuntimeException());
+    } else {
+      reply(known, to);
+    }
+  }
+
+  private void getSettings(Target request, StreamObserver<SettingsView> to) {
+    SettingsView view = settings;
+    if (view == null) {
+      to.onError(Status.NOT_FOUND.asRuntimeException());
+    } else {
+      answer(request, view, to);
+    }
+  }
+
+  private StreamObserver<PublishRequest> publish(StreamObserver<PublishResponse> to) {
+    return new StreamObserver<>() {
+      @Override
+      public void onNext(PublishRequest request) {
+        PublishResponse.Builder response =
+            PublishResponse.newBuilder().setSequence(request.getSequence());
+        for (NewMessage message : request.getMessagesList()) {
+          requests.add(message);
+          response.addResults(
+              PublishResult.newBuilder()
+                  .setMessageId("id-" + requests.size())
+                  .setStatus(PublishStatus.PUBLISH_STATUS_CREATED)
+                  .setUniqueKey(
+                      message.getIdAsKey() ? "id-" + requests.size() : message.getUniqueKey()));
+        }
+        to.onNext(response.build());
+      }
+
+      @Override
+      public void onError(Throwable cancelled) {}
+
+      @Override
+      public void onCompleted() {
+        to.onCompleted();
+      }
+    };
+  }
+
+  /** Delivers each message once. The message ID is also the lease ID. */
+  private void receive(ReceiveRequest request, StreamObserver<ReceiveResponse> to) {
+    if (unavailable.getAndDecrement() > 0) {
+      to.onError(Status.UNAVAILABLE.withDescription("restarting").asRuntimeException());
+      return;
+    }
+    ReceiveResponse.Builder response = ReceiveResponse.newBuilder();
+    while (response.getDeliveriesCount() < request.getMaxMessages() && !deliveries.isEmpty()) {
+      Message next = deliveries.removeFirst();
+      response.addDeliveries(
+          Delivery.newBuilder()
+              .setLeaseId(ByteString.copyFromUtf8(next.getId()))
+              .setVisibilityTimeoutMs(600_000)
+              .setClientDeadlineMs(
+                  request.getClientTimeMs() + (late.contains(next.getId()) ? 0 : 600_000))
+              .setMessage(next));
+    }
+    if (response.getDeliveriesCount() == 0 && failure == null) {
+      LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(request.getWaitMs()));
+    }
+    answer(request, response.build(), to);
+  }
+
+  private final class Methods extends HandlerRegistry {
+    @Override
+    public @Nullable ServerMethodDefinition<?, ?> lookupMethod(
+        String name, @Nullable String authority) {
+      return methods.get(name);
+    }
   }
 
   private final class Tokens implements ServerInterceptor {
@@ -205,232 +355,6 @@ final class CannedBroker implements AutoCloseable {
             public void sendHeaders(Metadata again) {}
           },
           headers);
-    }
-  }
-
-  private final class Cluster extends ClusterAdminGrpc.ClusterAdminImplBase {
-    @Override
-    public void getStatus(GetStatusRequest request, StreamObserver<GetStatusResponse> to) {
-      GetStatusResponse next = clusterStatuses.element();
-      if (clusterStatuses.size() > 1) {
-        clusterStatuses.remove();
-      }
-      answer(request, next, to);
-    }
-
-    @Override
-    public void transferLeadership(
-        TransferLeadershipRequest request, StreamObserver<TransferLeadershipResponse> to) {
-      answer(request, TransferLeadershipResponse.getDefaultInstance(), to);
-    }
-  }
-
-  private final class VezAdmin extends VezAdminGrpc.VezAdminImplBase {
-    @Override
-    public void listGroups(ListGroupsRequest request, StreamObserver<ListGroupsResponse> to) {
-      to.onNext(ListGroupsResponse.newBuilder().addAllGroups(groups).build());
-      to.onCompleted();
-    }
-
-    @Override
-    public void getVersion(GetVersionRequest request, StreamObserver<Version> to) {
-      Version known = version;
-      if (known == null) {
-        super.getVersion(request, to);
-      } else {
-        to.onNext(known);
-        to.onCompleted();
-      }
-    }
-
-    @Override
-    public void createCheckpoint(CreateCheckpointRequest request, StreamObserver<Checkpoint> to) {
-      answer(request, checkpoint, to);
-    }
-
-    @Override
-    public void declare(DeclareRequest request, StreamObserver<SettingsView> to) {
-      answer(request, SettingsView.getDefaultInstance(), to);
-    }
-
-    @Override
-    public void override(OverrideRequest request, StreamObserver<SettingsView> to) {
-      answer(request, overridden, to);
-    }
-
-    @Override
-    public void getSettings(Target request, StreamObserver<SettingsView> to) {
-      SettingsView view = settings;
-      if (view == null) {
-        to.onError(Status.NOT_FOUND.asRuntimeException());
-      } else {
-        answer(request, view, to);
-      }
-    }
-
-    @Override
-    public void deleteQueue(DeleteQueueRequest request, StreamObserver<DeleteQueueResponse> to) {
-      answer(request, DeleteQueueResponse.getDefaultInstance(), to);
-    }
-
-    @Override
-    public void listQueues(ListQueuesRequest request, StreamObserver<ListQueuesResponse> to) {
-      answer(request, queues, to);
-    }
-
-    @Override
-    public void redrive(RedriveRequest request, StreamObserver<RedriveResponse> to) {
-      answer(request, RedriveResponse.newBuilder().setRedriven(redriven).build(), to);
-    }
-
-    @Override
-    public void setConfig(SetConfigRequest request, StreamObserver<SetConfigResponse> to) {
-      answer(request, SetConfigResponse.getDefaultInstance(), to);
-    }
-
-    @Override
-    public void getConfig(GetConfigRequest request, StreamObserver<GetConfigResponse> to) {
-      answer(request, GetConfigResponse.newBuilder().setValue(configValue).build(), to);
-    }
-
-    @Override
-    public void listConfig(ListConfigRequest request, StreamObserver<ListConfigResponse> to) {
-      answer(request, config, to);
-    }
-
-    @Override
-    public void explain(ExplainRequest request, StreamObserver<ExplainResponse> to) {
-      answer(request, explanation, to);
-    }
-
-    @Override
-    public void listLanes(ListLanesRequest request, StreamObserver<ListLanesResponse> to) {
-      to.onNext(lanes);
-      to.onCompleted();
-    }
-
-    @Override
-    public void stopJob(StopJobRequest request, StreamObserver<StopJobResponse> to) {
-      answer(request, StopJobResponse.getDefaultInstance(), to);
-    }
-
-    @Override
-    public void pause(PauseRequest request, StreamObserver<PauseResponse> to) {
-      answer(request, PauseResponse.getDefaultInstance(), to);
-    }
-
-    @Override
-    public void purgeMessages(
-        PurgeMessagesRequest request, StreamObserver<PurgeMessagesResponse> to) {
-      answer(request, PurgeMessagesResponse.newBuilder().setPurged(redriven).build(), to);
-    }
-
-    @Override
-    public void previewScript(
-        PreviewScriptRequest request, StreamObserver<PreviewScriptResponse> to) {
-      answer(request, previews, to);
-    }
-
-    @Override
-    public void peekMessages(PeekMessagesRequest request, StreamObserver<PeekMessagesResponse> to) {
-      PeekMessagesResponse next = peeked.element();
-      if (peeked.size() > 1) {
-        peeked.remove();
-      }
-      answer(request, next, to);
-    }
-  }
-
-  /** Delivers each message once. The message ID is also the lease ID. */
-  private final class Streams extends VezServiceGrpc.VezServiceImplBase {
-    @Override
-    public StreamObserver<PublishRequest> publish(StreamObserver<PublishResponse> to) {
-      return new StreamObserver<>() {
-        @Override
-        public void onNext(PublishRequest request) {
-          PublishResponse.Builder response =
-              PublishResponse.newBuilder().setSequence(request.getSequence());
-          for (NewMessage message : request.getMessagesList()) {
-            requests.add(message);
-            response.addResults(
-                PublishResult.newBuilder()
-                    .setMessageId("id-" + requests.size())
-                    .setStatus(PublishStatus.PUBLISH_STATUS_CREATED)
-                    .setUniqueKey(
-                        message.getIdAsKey() ? "id-" + requests.size() : message.getUniqueKey()));
-          }
-          to.onNext(response.build());
-        }
-
-        @Override
-        public void onError(Throwable cancelled) {}
-
-        @Override
-        public void onCompleted() {
-          to.onCompleted();
-        }
-      };
-    }
-
-    @Override
-    public void receive(ReceiveRequest request, StreamObserver<ReceiveResponse> to) {
-      if (unavailable.getAndDecrement() > 0) {
-        to.onError(Status.UNAVAILABLE.withDescription("restarting").asRuntimeException());
-        return;
-      }
-      ReceiveResponse.Builder response = ReceiveResponse.newBuilder();
-      while (response.getDeliveriesCount() < request.getMaxMessages() && !deliveries.isEmpty()) {
-        Message next = deliveries.removeFirst();
-        response.addDeliveries(
-            Delivery.newBuilder()
-                .setLeaseId(ByteString.copyFromUtf8(next.getId()))
-                .setVisibilityTimeoutMs(600_000)
-                .setClientDeadlineMs(
-                    request.getClientTimeMs() + (late.contains(next.getId()) ? 0 : 600_000))
-                .setMessage(next));
-      }
-      if (response.getDeliveriesCount() == 0 && failure == null) {
-        LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(request.getWaitMs()));
-      }
-      answer(request, response.build(), to);
-    }
-
-    @Override
-    public void settleMessages(SettleRequest request, StreamObserver<SettleResponse> to) {
-      answer(request, resultOf(request), to);
-    }
-
-    @Override
-    public void cancel(CancelRequest request, StreamObserver<CancelResponse> to) {
-      answer(
-          request,
-          CancelResponse.newBuilder().addResults(CancelResult.CANCEL_RESULT_RUNNING).build(),
-          to);
-    }
-
-    @Override
-    public void lookup(LookupRequest request, StreamObserver<LookupResponse> to) {
-      answer(request, lookups.remove(), to);
-    }
-
-    @Override
-    public void cancelAll(CancelAllRequest request, StreamObserver<CancelAllResponse> to) {
-      answer(request, CancelAllResponse.newBuilder().setCancelled(redriven).build(), to);
-    }
-
-    private SettleResponse resultOf(SettleRequest request) {
-      SettleResponse.Builder response =
-          SettleResponse.newBuilder().setSequence(request.getSequence());
-      Failure told = settleFailure;
-      if (told != null) {
-        return response.setFailure(told).build();
-      }
-      for (int i = request.getAcksCount() + request.getNacksCount() + request.getExtendsCount();
-          i > 0;
-          i--) {
-        response.addResults(settled);
-      }
-      return response.build();
     }
   }
 }

@@ -1,5 +1,6 @@
 package dev.vez.cli;
 
+import static dev.vez.cli.Invocation.printed;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.vez.app.tls.GeneratedSecret;
@@ -17,8 +18,7 @@ import java.net.ServerSocket;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.LongStream;
-import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.parallel.Execution;
@@ -31,12 +31,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Execution(ExecutionMode.CONCURRENT)
 final class ClusterCommandsTest {
 
-  private final CannedBroker broker = new CannedBroker();
-
-  @AfterEach
-  void stop() {
-    broker.close();
-  }
+  @AutoClose private final CannedBroker broker = new CannedBroker();
 
   @Test
   void shouldSayThatANodeAloneHasNoCluster() {
@@ -261,12 +256,6 @@ final class ClusterCommandsTest {
   }
 
   private Invocation vez(String... args) {
-    return Invocation.of(
-        Stream.concat(Stream.of("--addr", broker.address()), Stream.of(args))
-            .toArray(String[]::new));
-  }
-
-  private static Invocation printed(String out) {
-    return new Invocation(0, out, "");
+    return broker.vez(args);
   }
 }

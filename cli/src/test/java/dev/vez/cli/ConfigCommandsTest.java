@@ -1,5 +1,6 @@
 package dev.vez.cli;
 
+import static dev.vez.cli.Invocation.printed;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.vez.protos.vez.v1.ConfigEntry;
@@ -8,20 +9,14 @@ import dev.vez.protos.vez.v1.ListConfigRequest;
 import dev.vez.protos.vez.v1.ListConfigResponse;
 import dev.vez.protos.vez.v1.SetConfigRequest;
 import io.grpc.Status;
-import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 @Timeout(60)
 final class ConfigCommandsTest {
 
-  private final CannedBroker broker = new CannedBroker();
-
-  @AfterEach
-  void stop() {
-    broker.close();
-  }
+  @AutoClose private final CannedBroker broker = new CannedBroker();
 
   @Test
   void shouldSetAKey() {
@@ -94,13 +89,7 @@ final class ConfigCommandsTest {
   }
 
   private Invocation vez(String... args) {
-    return Invocation.of(
-        Stream.concat(Stream.of("--addr", broker.address()), Stream.of(args))
-            .toArray(String[]::new));
-  }
-
-  private static Invocation printed(String out) {
-    return new Invocation(0, out, "");
+    return broker.vez(args);
   }
 
   private static GetConfigRequest get(String key) {

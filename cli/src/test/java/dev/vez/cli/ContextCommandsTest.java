@@ -8,7 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -19,8 +19,8 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(60)
 final class ContextCommandsTest {
 
-  private final CannedBroker staging = new CannedBroker();
-  private final CannedBroker production = new CannedBroker();
+  @AutoClose private final CannedBroker staging = new CannedBroker();
+  @AutoClose private final CannedBroker production = new CannedBroker();
   private final Map<String, String> environment = new HashMap<>();
 
   @TempDir private Path home;
@@ -38,12 +38,6 @@ final class ContextCommandsTest {
             vez("context", "add", name, "--addr", broker.address(), "--api-key-file", "" + key)
                 .out())
         .isEqualTo("Added context \"" + name + "\"\n");
-  }
-
-  @AfterEach
-  void stop() {
-    staging.close();
-    production.close();
   }
 
   @Test

@@ -13,6 +13,11 @@ import java.util.Map;
  */
 public record Invocation(int code, String out, String err) {
 
+  /** Returns a successful run that has printed only this output. */
+  static Invocation printed(String out) {
+    return new Invocation(0, out, "");
+  }
+
   /** Runs {@code vez} with these arguments. */
   public static Invocation of(String... args) {
     return in(Map.of(), args);

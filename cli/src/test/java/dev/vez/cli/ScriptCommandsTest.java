@@ -1,5 +1,6 @@
 package dev.vez.cli;
 
+import static dev.vez.cli.Invocation.printed;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
@@ -219,9 +220,5 @@ final class ScriptCommandsTest {
 
   private Path script(String source) throws IOException {
     return Files.writeString(folder.resolve("orders.lua"), source);
-  }
-
-  private static Invocation printed(String out) {
-    return new Invocation(0, out, "");
   }
 }
