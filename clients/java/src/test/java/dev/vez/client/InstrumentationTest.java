@@ -27,7 +27,7 @@ import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicBoolean;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.slf4j.LoggerFactory;
@@ -39,19 +39,11 @@ final class InstrumentationTest {
   @JobType(name = "order", queue = "orders")
   record Order() {}
 
-  private final StreamingBroker broker = new StreamingBroker();
+  @AutoClose private final StreamingBroker broker = new StreamingBroker();
   private VezClient client = broker.client();
 
-  @AfterEach
-  void stop() {
-    client.close();
-    broker.close();
-  }
-
   private void start(Instrumentation instrumentation, JobHandler handler) {
-    client.close();
-    client =
-        new VezClient(broker.channel(), ClientOptions.DEFAULT.withInstrumentation(instrumentation));
+    client = broker.client(ClientOptions.DEFAULT.withInstrumentation(instrumentation));
     client.consume("orders", 1, handler);
   }
 

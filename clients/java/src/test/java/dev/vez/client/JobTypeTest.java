@@ -148,7 +148,7 @@ final class JobTypeTest {
   @Test
   void shouldDeadLetterALastAttemptThatExceedsTheTimeoutOfItsType() {
     try (StreamingBroker broker = new StreamingBroker();
-        VezClient client = new VezClient(broker.channel(), ClientOptions.DEFAULT.withJson(MAILS))) {
+        VezClient client = broker.client(ClientOptions.DEFAULT.withJson(MAILS))) {
       broker.deliverWith(
           "slow",
           each -> each.getMessageBuilder().setType("mail").getMetadataBuilder().setAttempts(1));

@@ -1,5 +1,6 @@
 package dev.vez.client;
 
+import static dev.vez.client.StreamingBroker.failed;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -15,7 +16,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -26,18 +27,11 @@ final class OpenBatchTest {
 
   private static final Message FOLLOW_UP = Message.of("q", "done").uniqueKey("import");
 
-  private final StreamingBroker broker = new StreamingBroker();
+  @AutoClose private final StreamingBroker broker = new StreamingBroker();
   private final VezClient client = broker.client();
   private final VezClient impatient =
-      new VezClient(broker.channel(), ClientOptions.DEFAULT.withTimeout(Duration.ofSeconds(3)));
+      broker.client(ClientOptions.DEFAULT.withTimeout(Duration.ofSeconds(3)));
   private final List<String> accepted = new CopyOnWriteArrayList<>();
-
-  @AfterEach
-  void stop() {
-    client.close();
-    impatient.close();
-    broker.close();
-  }
 
   /** The 70 retries take at least 3.5 seconds. */
   @Test
@@ -117,8 +111,7 @@ final class OpenBatchTest {
   @Test
   void shouldThrowAConflictAsItsOwnType() {
     broker.onBatch =
-        request ->
-            StreamingBroker.failed(request, Failure.newBuilder().setReason("UNIQUE_KEY_CONFLICT"));
+        request -> failed(request, Failure.newBuilder().setReason("UNIQUE_KEY_CONFLICT"));
 
     assertThatThrownBy(() -> client.batch(FOLLOW_UP, _ -> {}))
         .isInstanceOf(UniqueKeyConflictException.class);

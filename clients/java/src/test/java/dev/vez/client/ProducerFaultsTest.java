@@ -1,5 +1,6 @@
 package dev.vez.client;
 
+import static dev.vez.client.StreamingBroker.failed;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -14,7 +15,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -29,16 +30,9 @@ final class ProducerFaultsTest {
   private static final Duration FOREVER = ChronoUnit.FOREVER.getDuration();
   private static final Message NOW = Message.of("q", "");
 
-  private final LoggedWarnings warnings = new LoggedWarnings();
-  private final StreamingBroker broker = new StreamingBroker();
+  @AutoClose private final LoggedWarnings warnings = new LoggedWarnings();
+  @AutoClose private final StreamingBroker broker = new StreamingBroker();
   private final VezClient client = broker.client();
-
-  @AfterEach
-  void stop() {
-    client.close();
-    broker.close();
-    warnings.close();
-  }
 
   @Test
   @SuppressWarnings("NullAway") // Callers without a null checker pass null.
@@ -132,9 +126,7 @@ final class ProducerFaultsTest {
 
   @Test
   void shouldLogFailuresWithoutFloodingTheLog() {
-    broker.onBatch =
-        request ->
-            StreamingBroker.failed(request, Failure.newBuilder().setMessage("no such queue"));
+    broker.onBatch = request -> failed(request, Failure.newBuilder().setMessage("no such queue"));
     try (Producer producer = client.producer(ProducerOptions.DEFAULT)) {
       for (int i = 0; i < 100; i++) {
         var _ = send(producer, NOW);

@@ -1,13 +1,14 @@
 package dev.vez.client;
 
+import static dev.vez.client.StreamingBroker.failed;
+import static dev.vez.client.StreamingBroker.failure;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.vez.protos.vez.v1.Failure;
 import io.grpc.Status;
 import java.util.List;
 import java.util.Map;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -16,14 +17,8 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(60)
 final class ProducerGroupsTest {
 
-  private final StreamingBroker broker = new StreamingBroker();
+  @AutoClose private final StreamingBroker broker = new StreamingBroker();
   private final VezClient client = broker.client();
-
-  @AfterEach
-  void stop() {
-    client.close();
-    broker.close();
-  }
 
   @Test
   void shouldShareAStreamAmongTheQueuesOfAGroup() {
@@ -41,11 +36,7 @@ final class ProducerGroupsTest {
     broker.onBatch =
         request ->
             request.getQueue().equals("lost")
-                ? StreamingBroker.failed(
-                    request,
-                    Failure.newBuilder()
-                        .setCode(Status.Code.UNAVAILABLE.value())
-                        .setReason("DRAINING"))
+                ? failed(request, failure(Status.Code.UNAVAILABLE, "DRAINING"))
                 : StreamingBroker.accepted(request);
     try (Producer producer = client.producer(ProducerOptions.DEFAULT.withUnansweredMessages(1))) {
       var waiting = producer.send(Message.of("lost", "")).toCompletableFuture();

@@ -1,10 +1,12 @@
 package dev.vez.client;
 
+import static dev.vez.client.StreamingBroker.failed;
+import static dev.vez.client.StreamingBroker.failure;
+import static dev.vez.client.TestCalls.failureOf;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
-import dev.vez.protos.vez.v1.Failure;
 import dev.vez.protos.vez.v1.NewMessage;
 import dev.vez.protos.vez.v1.PublishRequest;
 import dev.vez.protos.vez.v1.PublishResponse;
@@ -24,10 +26,8 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -38,7 +38,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -46,14 +46,8 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(60)
 final class ProducerTest {
 
-  private final StreamingBroker broker = new StreamingBroker();
+  @AutoClose private final StreamingBroker broker = new StreamingBroker();
   private final VezClient client = broker.client();
-
-  @AfterEach
-  void stop() {
-    client.close();
-    broker.close();
-  }
 
   @Test
   void shouldSendMessagesOfAQueueInOrderAndAnswerEach() {
@@ -181,12 +175,9 @@ final class ProducerTest {
     broker.onBatch =
         request ->
             asked.incrementAndGet() < 4
-                ? StreamingBroker.failed(
+                ? failed(
                     request,
-                    Failure.newBuilder()
-                        .setCode(Status.Code.RESOURCE_EXHAUSTED.value())
-                        .setReason("LIMIT_REACHED")
-                        .setRetryAfterMs(1))
+                    failure(Status.Code.RESOURCE_EXHAUSTED, "LIMIT_REACHED").setRetryAfterMs(1))
                 : StreamingBroker.accepted(request);
     try (Producer producer = client.producer(ProducerOptions.DEFAULT)) {
       assertThat(producer.publish(Message.of("q", "m")).id()).isEqualTo("id-of-m");
@@ -200,11 +191,9 @@ final class ProducerTest {
     broker.onBatch =
         request ->
             asked.incrementAndGet() < 3
-                ? StreamingBroker.failed(
+                ? failed(
                     request,
-                    Failure.newBuilder()
-                        .setCode(Status.Code.RESOURCE_EXHAUSTED.value())
-                        .setReason("LIMIT_REACHED")
+                    failure(Status.Code.RESOURCE_EXHAUSTED, "LIMIT_REACHED")
                         .setMessage("the disk is full")
                         .setRetryAfterMs(asked.get() == 1 ? 1_000 : 1))
                 : StreamingBroker.accepted(request);
@@ -231,9 +220,7 @@ final class ProducerTest {
                 .addResults(
                     PublishResult.newBuilder()
                         .setFailure(
-                            Failure.newBuilder()
-                                .setCode(Status.Code.INVALID_ARGUMENT.value())
-                                .setReason("INVALID_ARGUMENT")
+                            failure(Status.Code.INVALID_ARGUMENT, "INVALID_ARGUMENT")
                                 .setMessage("headers: too many")))
                 .addResults(
                     PublishResult.newBuilder()
@@ -314,12 +301,7 @@ final class ProducerTest {
   @Test
   void shouldSendAgainOnlyWithAKeyWhatTheBrokerDoesNotKnow() throws Exception {
     broker.onBatch =
-        request ->
-            StreamingBroker.failed(
-                request,
-                Failure.newBuilder()
-                    .setCode(Status.Code.UNAVAILABLE.value())
-                    .setReason("OUTCOME_UNKNOWN"));
+        request -> failed(request, failure(Status.Code.UNAVAILABLE, "OUTCOME_UNKNOWN"));
     broker.opening = new CountDownLatch(1);
     try (Producer producer = client.producer(ProducerOptions.DEFAULT.withIdempotency(false))) {
       CompletionStage<String> keyed =
@@ -350,12 +332,9 @@ final class ProducerTest {
       next();
       broker.onBatch =
           request ->
-              StreamingBroker.failed(
+              failed(
                   request,
-                  Failure.newBuilder()
-                      .setCode(Status.Code.RESOURCE_EXHAUSTED.value())
-                      .setReason("LIMIT_REACHED")
-                      .setRetryAfterMs(10));
+                  failure(Status.Code.RESOURCE_EXHAUSTED, "LIMIT_REACHED").setRetryAfterMs(10));
       broker.endPublishing(Status.UNAVAILABLE.asRuntimeException());
 
       VezException failure = failureOf(answer);
@@ -597,11 +576,7 @@ final class ProducerTest {
         request ->
             asked.incrementAndGet() > refusals
                 ? StreamingBroker.accepted(request)
-                : StreamingBroker.failed(
-                    request,
-                    Failure.newBuilder()
-                        .setCode(Status.Code.UNAVAILABLE.value())
-                        .setReason("NOT_LEADER"));
+                : failed(request, failure(Status.Code.UNAVAILABLE, "NOT_LEADER"));
   }
 
   private static CompletionStage<String> send(Producer producer, String queue, String body) {
@@ -610,13 +585,5 @@ final class ProducerTest {
 
   private static String join(CompletionStage<String> answer) {
     return answer.toCompletableFuture().join();
-  }
-
-  private static VezException failureOf(CompletionStage<String> answer) {
-    try {
-      throw new AssertionError("Expected a failure, but got " + join(answer));
-    } catch (CompletionException e) {
-      return (VezException) Objects.requireNonNull(e.getCause());
-    }
   }
 }

@@ -6,14 +6,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.vez.protos.fila.v1.EnqueueRequest;
 import dev.vez.protos.fila.v1.EnqueueResponse;
 import dev.vez.protos.fila.v1.FilaServiceGrpc;
-import io.grpc.Channel;
 import io.grpc.Grpc;
 import io.grpc.Metadata;
 import io.grpc.Server;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
-import io.grpc.StatusRuntimeException;
 import io.grpc.TlsServerCredentials;
 import io.grpc.stub.StreamObserver;
 import java.io.IOException;
@@ -22,9 +20,8 @@ import java.security.GeneralSecurityException;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -42,7 +39,9 @@ final class SecureClientTest {
   private static TestCertificate ofClient;
 
   private final List<String> tokens = new CopyOnWriteArrayList<>();
-  private @Nullable Server server;
+
+  @AutoClose("shutdownNow")
+  private final Server server;
 
   @BeforeAll
   static void makeCertificates()
@@ -51,8 +50,7 @@ final class SecureClientTest {
     ofClient = TestCertificate.in(folder, "client");
   }
 
-  @BeforeEach
-  void start() throws IOException {
+  SecureClientTest() throws IOException {
     server =
         Grpc.newServerBuilderForPort(
                 0,
@@ -65,13 +63,6 @@ final class SecureClientTest {
             .addService(new Broker())
             .build()
             .start();
-  }
-
-  @AfterEach
-  void stop() {
-    if (server != null) {
-      server.shutdownNow();
-    }
   }
 
   @Test
@@ -95,8 +86,8 @@ final class SecureClientTest {
 
   @Test
   void shouldExpectTheNameOfEachNodeInItsCertificate() {
-    BrokerAddress right = new BrokerAddress("localhost", port(), true);
-    BrokerAddress wrong = new BrokerAddress("127.0.0.1", port(), true);
+    BrokerAddress right = new BrokerAddress("localhost", server.getPort(), true);
+    BrokerAddress wrong = new BrokerAddress("127.0.0.1", server.getPort(), true);
     ClientOptions options = options(ofBroker.certificate(), ofClient);
 
     for (int i = 0; i < 4; i++) { // The addresses are tried in random order.
@@ -113,8 +104,9 @@ final class SecureClientTest {
   @Test
   void shouldNeverFallBackToAConnectionInTheClear() {
     try (VezClient client =
-        VezClient.of(new BrokerAddress("localhost", port(), true), ClientOptions.DEFAULT)) {
-      assertThatThrownBy(() -> enqueue(client))
+        VezClient.of(
+            new BrokerAddress("localhost", server.getPort(), true), ClientOptions.DEFAULT)) {
+      assertThatThrownBy(() -> TestCalls.enqueue(client))
           .isInstanceOfSatisfying(
               VezException.class,
               it -> assertThat(it.code()).isEqualTo(VezException.Code.UNAVAILABLE));
@@ -127,7 +119,8 @@ final class SecureClientTest {
     Path missing = folder.resolve("missing.pem");
     ClientOptions options = ClientOptions.DEFAULT.withTls(new TlsOptions(missing, null, null));
 
-    assertThatThrownBy(() -> VezClient.of(new BrokerAddress("localhost", port()), options))
+    assertThatThrownBy(
+            () -> VezClient.of(new BrokerAddress("localhost", server.getPort()), options))
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessageContaining("missing.pem");
   }
@@ -158,20 +151,13 @@ final class SecureClientTest {
   }
 
   private String enqueue(ClientOptions options) {
-    return enqueue(List.of(new BrokerAddress("localhost", port())), options);
+    return enqueue(List.of(new BrokerAddress("localhost", server.getPort())), options);
   }
 
   private static String enqueue(List<BrokerAddress> addresses, ClientOptions options) {
     try (VezClient client = VezClient.of(addresses, options)) {
-      return enqueue(client);
+      return TestCalls.enqueue(client);
     }
-  }
-
-  private int port() {
-    if (server == null) {
-      throw new IllegalStateException("Expected a server that is started");
-    }
-    return server.getPort();
   }
 
   private static ClientOptions options(
@@ -180,16 +166,6 @@ final class SecureClientTest {
         certificate == null
             ? new TlsOptions(authority, null, null)
             : new TlsOptions(authority, certificate.certificate(), certificate.key()));
-  }
-
-  private static String enqueue(VezClient client) {
-    try {
-      return FilaServiceGrpc.newBlockingStub(client.unwrap(Channel.class))
-          .enqueue(EnqueueRequest.getDefaultInstance())
-          .getMessageId();
-    } catch (StatusRuntimeException failure) {
-      throw VezException.of(failure);
-    }
   }
 
   private final class Tokens implements ServerInterceptor {

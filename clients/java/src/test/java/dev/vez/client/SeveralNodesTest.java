@@ -1,20 +1,20 @@
 package dev.vez.client;
 
 import static dev.vez.client.StreamingBroker.CLOSED_PORT;
+import static dev.vez.client.StreamingBroker.failed;
+import static dev.vez.client.StreamingBroker.failure;
+import static dev.vez.client.TestCalls.enqueue;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.vez.protos.fila.v1.EnqueueRequest;
 import dev.vez.protos.fila.v1.EnqueueResponse;
 import dev.vez.protos.fila.v1.FilaServiceGrpc;
-import dev.vez.protos.vez.v1.Failure;
-import io.grpc.Channel;
 import io.grpc.Grpc;
 import io.grpc.InsecureServerCredentials;
 import io.grpc.Server;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.Status;
-import io.grpc.StatusRuntimeException;
 import io.grpc.stub.StreamObserver;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -94,11 +94,7 @@ final class SeveralNodesTest {
       cutOff.onBatch =
           request -> {
             LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(1_100)); // Looks for a leader.
-            return StreamingBroker.failed(
-                request,
-                Failure.newBuilder()
-                    .setCode(Status.Code.UNAVAILABLE.value())
-                    .setReason("NOT_LEADER"));
+            return failed(request, failure(Status.Code.UNAVAILABLE, "NOT_LEADER"));
           };
       String addresses =
           "127.0.0.1:%d,127.0.0.1:%d"
@@ -137,16 +133,6 @@ final class SeveralNodesTest {
 
   private static VezClient client(String addresses) {
     return VezClient.of(BrokerAddress.parseAll(addresses), ClientOptions.DEFAULT);
-  }
-
-  private static String enqueue(VezClient client) {
-    try {
-      return FilaServiceGrpc.newBlockingStub(client.unwrap(Channel.class))
-          .enqueue(EnqueueRequest.getDefaultInstance())
-          .getMessageId();
-    } catch (StatusRuntimeException failure) {
-      throw VezException.of(failure);
-    }
   }
 
   /** A call that is sent while the connection ends fails, because it may have been executed. */

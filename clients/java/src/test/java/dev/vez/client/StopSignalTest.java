@@ -33,7 +33,6 @@ final class StopSignalTest {
   @AfterEach
   void stop() {
     mayEnd.complete(null);
-    client.close();
     broker.close();
     warnings.close();
   }

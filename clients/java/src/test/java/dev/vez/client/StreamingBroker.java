@@ -25,7 +25,6 @@ import dev.vez.protos.vez.v1.SubscribeRequest;
 import dev.vez.protos.vez.v1.SubscribeResponse;
 import dev.vez.protos.vez.v1.VezServiceGrpc;
 import io.grpc.ForwardingServerCall;
-import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
 import io.grpc.Server;
 import io.grpc.ServerCall;
@@ -124,6 +123,7 @@ final class StreamingBroker extends VezServiceGrpc.VezServiceImplBase implements
 
   private final String name = UUID.randomUUID().toString();
   private final Server server;
+  private final List<VezClient> clients = new CopyOnWriteArrayList<>();
 
   /** Leases of messages whose start was reported. */
   final List<ByteString> started = new CopyOnWriteArrayList<>();
@@ -141,16 +141,20 @@ final class StreamingBroker extends VezServiceGrpc.VezServiceImplBase implements
     return ServerInterceptors.intercept(this, new EarlyHeaders());
   }
 
-  ManagedChannel channel() {
-    return InProcessChannelBuilder.forName(name).build();
+  VezClient client() {
+    return client(ClientOptions.DEFAULT);
   }
 
-  VezClient client() {
-    return new VezClient(channel(), ClientOptions.DEFAULT);
+  /** Returns a client that is closed with this broker. */
+  VezClient client(ClientOptions options) {
+    VezClient client = new VezClient(InProcessChannelBuilder.forName(name).build(), options);
+    clients.add(client);
+    return client;
   }
 
   @Override
   public void close() {
+    clients.forEach(VezClient::close);
     server.shutdownNow();
   }
 
@@ -197,6 +201,10 @@ final class StreamingBroker extends VezServiceGrpc.VezServiceImplBase implements
                         .setStatus(PublishStatus.PUBLISH_STATUS_CREATED)
                         .setMessageId("id-of-" + message.getPayload().toStringUtf8())));
     return response.build();
+  }
+
+  static Failure.Builder failure(Status.Code code, String reason) {
+    return Failure.newBuilder().setCode(code.value()).setReason(reason);
   }
 
   static PublishResponse failed(PublishRequest request, Failure.Builder failure) {
@@ -430,8 +438,7 @@ final class StreamingBroker extends VezServiceGrpc.VezServiceImplBase implements
     SettleResponse.Builder response =
         SettleResponse.newBuilder().setSequence(request.getSequence());
     if (request.getAcksCount() > 0 && failingAcks.getAndDecrement() > 0) {
-      Failure.Builder failure = Failure.newBuilder().setCode(Status.Code.UNAVAILABLE.value());
-      return response.setFailure(failure.setReason("OUTCOME_UNKNOWN")).build();
+      return response.setFailure(failure(Status.Code.UNAVAILABLE, "OUTCOME_UNKNOWN")).build();
     }
     int count =
         request.getAcksCount()

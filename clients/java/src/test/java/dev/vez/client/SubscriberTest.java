@@ -18,7 +18,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -27,15 +27,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Timeout(60)
 final class SubscriberTest {
 
-  private final StreamingBroker broker = new StreamingBroker();
+  @AutoClose private final StreamingBroker broker = new StreamingBroker();
   private final VezClient client = broker.client();
   private final BlockingQueue<String> handled = new LinkedBlockingQueue<>();
-
-  @AfterEach
-  void stop() {
-    client.close();
-    broker.close();
-  }
 
   @Test
   void shouldHandleMessagesInOrderAndAckThem() {
@@ -56,8 +50,7 @@ final class SubscriberTest {
   @ParameterizedTest
   @ValueSource(strings = {"", "billing-1"})
   void shouldTellTheBrokerWhoTheWorkerIs(String name) {
-    try (VezClient named =
-            new VezClient(broker.channel(), ClientOptions.DEFAULT.withWorkerName(name));
+    try (VezClient named = broker.client(ClientOptions.DEFAULT.withWorkerName(name));
         Consumer _ = named.consume("orders", 3, this::note)) {
       until(() -> broker.opened.size() == 1);
     }

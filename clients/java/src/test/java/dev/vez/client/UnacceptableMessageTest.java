@@ -1,5 +1,6 @@
 package dev.vez.client;
 
+import static dev.vez.client.TestCalls.failureOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
@@ -9,14 +10,12 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CountDownLatch;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -26,17 +25,11 @@ final class UnacceptableMessageTest {
 
   private static final int LIMIT = 50_000;
 
-  private final StreamingBroker broker = new StreamingBroker();
+  @AutoClose private final StreamingBroker broker = new StreamingBroker();
   private final VezClient client = broker.client();
 
   UnacceptableMessageTest() {
     broker.maxMessageBytes = LIMIT;
-  }
-
-  @AfterEach
-  void stop() {
-    client.close();
-    broker.close();
   }
 
   @Test
@@ -155,14 +148,5 @@ final class UnacceptableMessageTest {
 
   private static String join(CompletionStage<Published> answer) {
     return answer.toCompletableFuture().join().id();
-  }
-
-  private static VezException failureOf(CompletionStage<Published> answer) {
-    try {
-      throw new AssertionError("Expected a failure, but got " + join(answer));
-    } catch (CompletionException failure) {
-      assertThat(failure.getCause()).isInstanceOf(VezException.class);
-      return (VezException) Objects.requireNonNull(failure.getCause());
-    }
   }
 }

@@ -1,9 +1,9 @@
 package dev.vez.client;
 
 import static dev.vez.client.StreamingBroker.CLOSED_PORT;
+import static dev.vez.client.TestCalls.failureOf;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import com.google.protobuf.Any;
@@ -30,10 +30,8 @@ import java.net.ServerSocket;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Queue;
 import java.util.UUID;
-import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterEach;
@@ -253,11 +251,6 @@ final class VezClientTest {
 
   private VezClient client(ClientOptions options) {
     return new VezClient(InProcessChannelBuilder.forName(name).build(), options);
-  }
-
-  private static VezException failureOf(CompletionStage<?> stage) {
-    return (VezException)
-        Objects.requireNonNull(catchThrowable(stage.toCompletableFuture()::join).getCause());
   }
 
   private <T> void answer(StreamObserver<T> observer, T response) {

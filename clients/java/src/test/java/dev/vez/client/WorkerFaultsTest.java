@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -21,16 +21,9 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(60)
 final class WorkerFaultsTest {
 
-  private final LoggedWarnings warnings = new LoggedWarnings();
-  private final StreamingBroker broker = new StreamingBroker();
+  @AutoClose private final LoggedWarnings warnings = new LoggedWarnings();
+  @AutoClose private final StreamingBroker broker = new StreamingBroker();
   private final VezClient client = broker.client();
-
-  @AfterEach
-  void stop() {
-    client.close();
-    broker.close();
-    warnings.close();
-  }
 
   @Test
   void shouldSurviveAnExceptionWhoseTextThrows() {
@@ -41,8 +34,8 @@ final class WorkerFaultsTest {
         });
     broker.deliver("a", "b");
 
-    until(() -> nacks().size() == 2);
-    assertThat(nacks().getFirst().getError()).isEqualTo(Unprintable.class.getName());
+    until(() -> broker.nacks().size() == 2);
+    assertThat(broker.nacks().getFirst().getError()).isEqualTo(Unprintable.class.getName());
   }
 
   private static final class Unprintable extends Error {
@@ -64,8 +57,8 @@ final class WorkerFaultsTest {
         });
     broker.deliver("a", "b");
 
-    until(() -> broker.acked().size() + nacks().size() == 2);
-    assertThat(nacks()).isEmpty();
+    until(() -> broker.acked().size() + broker.nacks().size() == 2);
+    assertThat(broker.nacks()).isEmpty();
   }
 
   @Test
@@ -78,12 +71,12 @@ final class WorkerFaultsTest {
         });
     broker.isAnsweringSettlements = false;
     broker.deliver(IntStream.range(0, 100).mapToObj(i -> "m" + i).toArray(String[]::new));
-    until(() -> nacks().size() == 100);
+    until(() -> broker.nacks().size() == 100);
 
     broker.isAnsweringSettlements = true;
     broker.endSubscription(Status.UNAVAILABLE.asRuntimeException()); // All are sent again at once.
 
-    until(() -> nacks().size() == 200);
+    until(() -> broker.nacks().size() == 200);
     assertThat(broker.requests).allMatch(request -> request.getSerializedSize() < 64 << 10);
   }
 
@@ -122,15 +115,16 @@ final class WorkerFaultsTest {
         });
     broker.deliver("a", "b", "c", "d");
 
-    until(() -> nacks().size() == 4);
-    assertThat(nacks().get(0).hasRetryAfter()).isTrue();
-    assertThat(nacks().get(0).getRetryAfter().getDelayMs()).isZero();
-    assertThat(nacks().get(1).getSnooze().getDelayMs()).isEqualTo(Duration.ofDays(7).toMillis());
+    until(() -> broker.nacks().size() == 4);
+    assertThat(broker.nacks().get(0).hasRetryAfter()).isTrue();
+    assertThat(broker.nacks().get(0).getRetryAfter().getDelayMs()).isZero();
+    assertThat(broker.nacks().get(1).getSnooze().getDelayMs())
+        .isEqualTo(Duration.ofDays(7).toMillis());
     assertThat(warnings.containing("maximum of 7 days")).hasSize(1);
-    assertThat(nacks().get(2).hasPermanent()).isTrue();
-    assertThat(nacks().get(2).getError()).isEqualTo("bad request");
-    assertThat(nacks().get(3).getPause().getDurationMs()).isEqualTo(2_000);
-    assertThat(nacks().get(3).getPause().getLimit()).isEqualTo("api");
+    assertThat(broker.nacks().get(2).hasPermanent()).isTrue();
+    assertThat(broker.nacks().get(2).getError()).isEqualTo("bad request");
+    assertThat(broker.nacks().get(3).getPause().getDurationMs()).isEqualTo(2_000);
+    assertThat(broker.nacks().get(3).getPause().getLimit()).isEqualTo("api");
     assertThat(warnings.containing("the handler failed"))
         .satisfiesExactly(
             line -> assertThat(line).contains("id-of-a"),
@@ -147,8 +141,8 @@ final class WorkerFaultsTest {
         });
     broker.deliver("a");
 
-    until(() -> nacks().size() == 2 && !warnings.containing("is invalid").isEmpty());
-    assertThat(nacks()).extracting(Nack::hasPause).containsExactly(true, false);
+    until(() -> broker.nacks().size() == 2 && !warnings.containing("is invalid").isEmpty());
+    assertThat(broker.nacks()).extracting(Nack::hasPause).containsExactly(true, false);
   }
 
   @Test
@@ -222,9 +216,5 @@ final class WorkerFaultsTest {
 
   private Consumer subscribe(ConsumeOptions options, JobHandler handler) {
     return client.consume("orders", options, handler);
-  }
-
-  private List<Nack> nacks() {
-    return broker.nacks();
   }
 }
