@@ -1,11 +1,14 @@
 package dev.vez.spring;
 
 import dev.vez.protos.vez.v1.DeclareRequest;
+import dev.vez.protos.vez.v1.DeclareSchedulesRequest;
+import dev.vez.protos.vez.v1.DeclareSchedulesResponse;
 import dev.vez.protos.vez.v1.NewMessage;
 import dev.vez.protos.vez.v1.PublishRequest;
 import dev.vez.protos.vez.v1.PublishResponse;
 import dev.vez.protos.vez.v1.PublishStatus;
 import dev.vez.protos.vez.v1.SettingsView;
+import dev.vez.protos.vez.v1.SubscribeOpen;
 import dev.vez.protos.vez.v1.SubscribeRequest;
 import dev.vez.protos.vez.v1.SubscribeResponse;
 import dev.vez.protos.vez.v1.VezAdminGrpc;
@@ -20,10 +23,10 @@ import io.grpc.Status;
 import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
 import io.grpc.stub.StreamObserver;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.concurrent.BlockingQueue;
-import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
 
 /** A broker that records declarations, messages and subscriptions, and delivers nothing. */
@@ -37,21 +40,29 @@ final class FakeBroker implements AutoCloseable {
   /** The names of the queues. */
   final BlockingQueue<String> declared = new LinkedBlockingQueue<>();
 
-  final CountDownLatch subscribed = new CountDownLatch(1);
+  final BlockingQueue<SubscribeOpen> opened = new LinkedBlockingQueue<>();
+  final BlockingQueue<DeclareSchedulesRequest> schedules = new LinkedBlockingQueue<>();
+
+  /** The answer to declarations of schedules. */
+  volatile Status ofSchedules = Status.OK;
 
   /** Whether declarations time out. */
   volatile boolean isDown;
 
   private final Server server;
 
-  FakeBroker() throws IOException {
+  FakeBroker() {
     server =
         NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
             .addService(new Admin())
             .addService(new Service())
             .intercept(new EarlyHeaders())
-            .build()
-            .start();
+            .build();
+    try {
+      server.start();
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
   }
 
   String address() {
@@ -79,6 +90,19 @@ final class FakeBroker implements AutoCloseable {
   }
 
   private final class Admin extends VezAdminGrpc.VezAdminImplBase {
+    @Override
+    public void declareSchedules(
+        DeclareSchedulesRequest request, StreamObserver<DeclareSchedulesResponse> answer) {
+      Status status = ofSchedules;
+      if (status.isOk()) {
+        schedules.add(request);
+        answer.onNext(DeclareSchedulesResponse.getDefaultInstance());
+        answer.onCompleted();
+      } else {
+        answer.onError(status.asRuntimeException());
+      }
+    }
+
     @Override
     public void declare(DeclareRequest request, StreamObserver<SettingsView> answer) {
       if (isDown) {
@@ -127,10 +151,13 @@ final class FakeBroker implements AutoCloseable {
 
     @Override
     public StreamObserver<SubscribeRequest> subscribe(StreamObserver<SubscribeResponse> answers) {
-      subscribed.countDown();
       return new StreamObserver<>() {
         @Override
-        public void onNext(SubscribeRequest request) {}
+        public void onNext(SubscribeRequest request) {
+          if (request.hasOpen()) {
+            opened.add(request.getOpen());
+          }
+        }
 
         @Override
         public void onError(Throwable failure) {}

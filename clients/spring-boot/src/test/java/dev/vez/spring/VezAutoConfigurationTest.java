@@ -259,7 +259,7 @@ final class VezAutoConfigurationTest {
                 broker.isDown = false;
 
                 assertThat(broker.declared.poll(1, TimeUnit.MINUTES)).isEqualTo("reports");
-                assertThat(broker.subscribed.await(1, TimeUnit.MINUTES)).isTrue();
+                assertThat(broker.opened.poll(1, TimeUnit.MINUTES)).isNotNull();
               });
     }
   }

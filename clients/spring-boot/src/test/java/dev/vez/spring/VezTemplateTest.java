@@ -10,14 +10,13 @@ import dev.vez.client.VezException;
 import dev.vez.protos.vez.v1.NewMessage;
 import io.opentelemetry.api.OpenTelemetry;
 import io.opentelemetry.sdk.OpenTelemetrySdk;
-import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 import java.util.function.Consumer;
 import javax.sql.DataSource;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -47,21 +46,16 @@ final class VezTemplateTest {
           "jdbc:h2:mem:" + UUID.randomUUID() + ";DB_CLOSE_DELAY=-1;AUTOCOMMIT=OFF");
 
   private final JdbcTemplate jdbc = new JdbcTemplate(database);
-  private final FakeBroker broker = new FakeBroker();
+  @AutoClose private final FakeBroker broker = new FakeBroker();
   private final ApplicationContextRunner runner =
       new ApplicationContextRunner()
           .withConfiguration(AutoConfigurations.of(VezAutoConfiguration.class))
           .withPropertyValues(
               "vez.addr=" + broker.address(), "management.health.vez.enabled=false");
 
-  VezTemplateTest() throws IOException {
+  VezTemplateTest() {
     jdbc.execute(
         "CREATE TABLE vez_outbox (id serial, queue text, tenant text, type text, payload bytea, options bytea)");
-  }
-
-  @AfterEach
-  void stop() {
-    broker.close();
   }
 
   private void run(boolean outbox, Consumer<VezTemplate> test) {
