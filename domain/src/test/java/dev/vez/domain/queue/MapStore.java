@@ -40,7 +40,50 @@ public final class MapStore implements StateReader {
       implements Comparable<SortKey> {
 
     static SortKey of(RecordKey key) {
-      return new SortKey(queueOf(key), textOf(key), MapStore.high(key), MapStore.low(key));
+      return switch (key) {
+        case RecordKey.OfFlow k -> of(k, k.tenant());
+        case RecordKey.OfMessage k -> of(k, k.tenant(), k.position());
+        case RecordKey.OfPayload k -> of(k, "", k.published());
+        case RecordKey.OfFailure k -> of(k, "", k.published());
+        case RecordKey.OfLease(var queue, var lease) ->
+            new SortKey(queue, "", lease.index(), lease.ordinal());
+        case RecordKey.OfConsumer(var queue, var consumer) ->
+            new SortKey(queue, "", consumer.term(), consumer.number());
+        case RecordKey.OfDelayed(var queue, var tenant, long due, var position) ->
+            new SortKey(queue, tenant, due, position.index() * 1_000_000L + position.ordinal());
+        case RecordKey.OfLane k -> of(k, k.tenant() + "\0" + k.lane());
+        case RecordKey.OfLaneMessage k -> of(k, k.tenant() + "\0" + k.lane(), k.position());
+        case RecordKey.OfLaneTimer k ->
+            of(k, k.tenant() + "\0" + (Long.MAX_VALUE / 2 + k.micros()) + k.lane());
+        case RecordKey.OfUniqueKey k -> of(k, k.uniqueKey());
+        case RecordKey.OfIdempotencyKey k -> of(k, k.idempotencyKey());
+        case RecordKey.OfKeyCheck k ->
+            new SortKey(k.queue(), k.idempotencyKey(), k.checkMicros(), 0);
+        case RecordKey.OfTenantSettings k -> of(k, k.tenant());
+        case RecordKey.OfCatalogue k -> of(k, k.name());
+        case RecordKey.OfSettings k -> of(k, k.target().queue() + "\0" + k.target().key());
+        case RecordKey.OfConfig k -> of(k, k.name());
+        case RecordKey.OfApiKey k -> of(k, k.id());
+        case RecordKey.OfSharedLimit k -> of(k, k.sharedLimit());
+        case RecordKey.OfMember k -> new SortKey(k.queue(), "", k.nodeId(), 0);
+        case RecordKey.OfGroup _,
+            RecordKey.OfQueue _,
+            RecordKey.OfDigest _,
+            RecordKey.OfKeyDeadline _,
+            RecordKey.OfDeclaredSchedules _,
+            RecordKey.OfAuthentication _,
+            RecordKey.OfDirectory _,
+            RecordKey.OfFence _ ->
+            of(key, "");
+      };
+    }
+
+    private static SortKey of(RecordKey key, String text) {
+      return new SortKey(key.queue(), text, 0, 0);
+    }
+
+    private static SortKey of(RecordKey key, String text, MessagePosition position) {
+      return new SortKey(key.queue(), text, position.index(), position.ordinal());
     }
 
     @Override
@@ -246,137 +289,5 @@ public final class MapStore implements StateReader {
       throw new AssertionError(type);
     }
     return rows;
-  }
-
-  private static QueueId queueOf(RecordKey key) {
-    return switch (key) {
-      case RecordKey.OfQueue k -> k.queue();
-      case RecordKey.OfFlow k -> k.queue();
-      case RecordKey.OfMessage k -> k.queue();
-      case RecordKey.OfPayload k -> k.queue();
-      case RecordKey.OfLease k -> k.queue();
-      case RecordKey.OfConsumer k -> k.queue();
-      case RecordKey.OfDigest k -> k.queue();
-      case RecordKey.OfDelayed k -> k.queue();
-      case RecordKey.OfUniqueKey k -> k.queue();
-      case RecordKey.OfLanes k -> k.queue();
-      case RecordKey.OfFailure k -> k.queue();
-      case RecordKey.OfIdempotencyKey k -> k.queue();
-      case RecordKey.OfKeyCheck k -> k.queue();
-      case RecordKey.OfKeyDeadline k -> k.queue();
-      case RecordKey.OfDeclaredSchedules k -> k.queue();
-      case RecordKey.OfTenantSettings k -> k.queue();
-      case RecordKey.OfGroup _,
-          RecordKey.OfCatalogue _,
-          RecordKey.OfSettings _,
-          RecordKey.OfConfig _,
-          RecordKey.OfSharedLimit _,
-          RecordKey.OfApiKey _,
-          RecordKey.OfAuthentication _,
-          RecordKey.OfDirectory _,
-          RecordKey.OfFence _,
-          RecordKey.OfMember _ ->
-          QueueId.NONE;
-    };
-  }
-
-  private static String textOf(RecordKey key) {
-    return switch (key) {
-      case RecordKey.OfFlow k -> k.tenant();
-      case RecordKey.OfMessage k -> k.tenant();
-      case RecordKey.OfTenantSettings k -> k.tenant();
-      case RecordKey.OfDelayed k -> k.tenant();
-      case RecordKey.OfUniqueKey k -> k.uniqueKey();
-      case RecordKey.OfLaneTimer k ->
-          k.tenant() + "\0" + (Long.MAX_VALUE / 2 + k.micros()) + k.lane();
-      case RecordKey.OfLanes k -> k.tenant() + "\0" + k.lane();
-      case RecordKey.OfCatalogue k -> k.name();
-      case RecordKey.OfSettings k -> k.target().queue() + "\0" + k.target().key();
-      case RecordKey.OfConfig k -> k.name();
-      case RecordKey.OfApiKey k -> k.id();
-      case RecordKey.OfSharedLimit k -> k.sharedLimit();
-      case RecordKey.OfIdempotencyKey k -> k.idempotencyKey();
-      case RecordKey.OfKeyCheck k -> k.idempotencyKey();
-      case RecordKey.OfQueue _,
-          RecordKey.OfPayload _,
-          RecordKey.OfLease _,
-          RecordKey.OfConsumer _,
-          RecordKey.OfDigest _,
-          RecordKey.OfGroup _,
-          RecordKey.OfFailure _,
-          RecordKey.OfKeyDeadline _,
-          RecordKey.OfDeclaredSchedules _,
-          RecordKey.OfAuthentication _,
-          RecordKey.OfDirectory _,
-          RecordKey.OfFence _,
-          RecordKey.OfMember _ ->
-          "";
-    };
-  }
-
-  private static long high(RecordKey key) {
-    return switch (key) {
-      case RecordKey.OfMessage k -> k.position().index();
-      case RecordKey.OfPayload k -> k.published().index();
-      case RecordKey.OfLease k -> k.lease().index();
-      case RecordKey.OfConsumer k -> k.consumer().term();
-      case RecordKey.OfMember k -> k.nodeId();
-      case RecordKey.OfDelayed k -> k.dueMicros();
-      case RecordKey.OfLaneMessage k -> k.position().index();
-      case RecordKey.OfKeyCheck k -> k.checkMicros();
-      case RecordKey.OfFailure k -> k.published().index();
-      case RecordKey.OfQueue _,
-          RecordKey.OfFlow _,
-          RecordKey.OfUniqueKey _,
-          RecordKey.OfLanes _,
-          RecordKey.OfIdempotencyKey _,
-          RecordKey.OfKeyDeadline _,
-          RecordKey.OfDeclaredSchedules _,
-          RecordKey.OfTenantSettings _,
-          RecordKey.OfDigest _,
-          RecordKey.OfGroup _,
-          RecordKey.OfCatalogue _,
-          RecordKey.OfSettings _,
-          RecordKey.OfConfig _,
-          RecordKey.OfSharedLimit _,
-          RecordKey.OfApiKey _,
-          RecordKey.OfAuthentication _,
-          RecordKey.OfDirectory _,
-          RecordKey.OfFence _ ->
-          0;
-    };
-  }
-
-  private static long low(RecordKey key) {
-    return switch (key) {
-      case RecordKey.OfMessage k -> k.position().ordinal();
-      case RecordKey.OfPayload k -> k.published().ordinal();
-      case RecordKey.OfLease k -> k.lease().ordinal();
-      case RecordKey.OfConsumer k -> k.consumer().number();
-      case RecordKey.OfDelayed k -> k.position().index() * 1_000_000L + k.position().ordinal();
-      case RecordKey.OfLaneMessage k -> k.position().ordinal();
-      case RecordKey.OfFailure k -> k.published().ordinal();
-      case RecordKey.OfMember _,
-          RecordKey.OfQueue _,
-          RecordKey.OfFlow _,
-          RecordKey.OfUniqueKey _,
-          RecordKey.OfLanes _,
-          RecordKey.OfIdempotencyKey _,
-          RecordKey.OfKeyCheck _,
-          RecordKey.OfKeyDeadline _,
-          RecordKey.OfDeclaredSchedules _,
-          RecordKey.OfTenantSettings _,
-          RecordKey.OfDigest _,
-          RecordKey.OfGroup _,
-          RecordKey.OfCatalogue _,
-          RecordKey.OfSettings _,
-          RecordKey.OfConfig _,
-          RecordKey.OfSharedLimit _,
-          RecordKey.OfApiKey _,
-          RecordKey.OfAuthentication _,
-          RecordKey.OfDirectory _,
-          RecordKey.OfFence _ ->
-          0;
-    };
   }
 }

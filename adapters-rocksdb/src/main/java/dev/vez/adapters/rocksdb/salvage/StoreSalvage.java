@@ -209,8 +209,8 @@ public final class StoreSalvage {
       if (queues.replace(entry.id(), entry.name()) != null) {
         write(record);
       }
-    } else if (queueOf(record.key()).equals(QueueId.NONE)
-        || queues.containsKey(queueOf(record.key()))) {
+    } else if (record.key().queue().equals(QueueId.NONE)
+        || queues.containsKey(record.key().queue())) {
       write(record);
     }
   }
@@ -516,7 +516,7 @@ public final class StoreSalvage {
 
   private void write(StateRecord record) {
     put(record);
-    sums.merge(queueOf(record.key()), codec.hash(record), Digest::plus);
+    sums.merge(record.key().queue(), codec.hash(record), Digest::plus);
   }
 
   private void put(StateRecord record) {
@@ -526,38 +526,5 @@ public final class StoreSalvage {
     } catch (RocksDBException e) {
       throw new StoreException("The new store could not be written", e);
     }
-  }
-
-  /** The queue to whose digest a record belongs. */
-  private static QueueId queueOf(RecordKey key) {
-    return switch (key) {
-      case RecordKey.OfQueue(var queue) -> queue;
-      case RecordKey.OfFlow(var queue, _) -> queue;
-      case RecordKey.OfMessage(var queue, _, _) -> queue;
-      case RecordKey.OfPayload(var queue, _) -> queue;
-      case RecordKey.OfLease(var queue, _) -> queue;
-      case RecordKey.OfConsumer(var queue, _) -> queue;
-      case RecordKey.OfDigest(var queue) -> queue;
-      case RecordKey.OfDelayed(var queue, _, _, _) -> queue;
-      case RecordKey.OfUniqueKey(var queue, _) -> queue;
-      case RecordKey.OfLanes lane -> lane.queue();
-      case RecordKey.OfFailure(var queue, _) -> queue;
-      case RecordKey.OfIdempotencyKey(var queue, _) -> queue;
-      case RecordKey.OfKeyCheck(var queue, _, _) -> queue;
-      case RecordKey.OfKeyDeadline(var queue) -> queue;
-      case RecordKey.OfDeclaredSchedules(var queue) -> queue;
-      case RecordKey.OfTenantSettings(var queue, _) -> queue;
-      case RecordKey.OfGroup _,
-          RecordKey.OfCatalogue _,
-          RecordKey.OfSettings _,
-          RecordKey.OfConfig _,
-          RecordKey.OfSharedLimit _,
-          RecordKey.OfMember _,
-          RecordKey.OfApiKey _,
-          RecordKey.OfAuthentication _,
-          RecordKey.OfDirectory _,
-          RecordKey.OfFence _ ->
-          QueueId.NONE;
-    };
   }
 }

@@ -16,27 +16,13 @@ import dev.vez.domain.record.Mutation.Remove;
 import dev.vez.domain.record.Mutation.RemoveQueue;
 import dev.vez.domain.record.PayloadRecord;
 import dev.vez.domain.record.RecordKey;
-import dev.vez.domain.record.RecordKey.OfApiKey;
-import dev.vez.domain.record.RecordKey.OfAuthentication;
-import dev.vez.domain.record.RecordKey.OfCatalogue;
-import dev.vez.domain.record.RecordKey.OfConfig;
-import dev.vez.domain.record.RecordKey.OfConsumer;
 import dev.vez.domain.record.RecordKey.OfDelayed;
-import dev.vez.domain.record.RecordKey.OfDigest;
 import dev.vez.domain.record.RecordKey.OfFailure;
 import dev.vez.domain.record.RecordKey.OfFlow;
-import dev.vez.domain.record.RecordKey.OfGroup;
 import dev.vez.domain.record.RecordKey.OfIdempotencyKey;
 import dev.vez.domain.record.RecordKey.OfKeyCheck;
-import dev.vez.domain.record.RecordKey.OfKeyDeadline;
-import dev.vez.domain.record.RecordKey.OfLease;
-import dev.vez.domain.record.RecordKey.OfMember;
 import dev.vez.domain.record.RecordKey.OfMessage;
 import dev.vez.domain.record.RecordKey.OfPayload;
-import dev.vez.domain.record.RecordKey.OfQueue;
-import dev.vez.domain.record.RecordKey.OfSettings;
-import dev.vez.domain.record.RecordKey.OfSharedLimit;
-import dev.vez.domain.record.RecordKey.OfTenantSettings;
 import dev.vez.domain.record.RecordKey.OfUniqueKey;
 import dev.vez.domain.record.StateRecord;
 import dev.vez.domain.record.UniqueKeyRecord;
@@ -100,7 +86,7 @@ public final class RecordImage {
         case RemoveQueue(var queue) ->
             records
                 .values()
-                .forEach(ofType -> ofType.keySet().removeIf(key -> belongsTo(queue, key)));
+                .forEach(ofType -> ofType.keySet().removeIf(key -> key.queue().equals(queue)));
       }
     }
     position = write.position();
@@ -230,37 +216,5 @@ public final class RecordImage {
 
   private NavigableMap<RecordKey, StateRecord> of(RecordKey.Type type) {
     return Objects.requireNonNull(records.get(type));
-  }
-
-  private static boolean belongsTo(QueueId queue, RecordKey key) {
-    return switch (key) {
-      case OfQueue(var owner) -> owner.equals(queue);
-      case OfFlow(var owner, var _) -> owner.equals(queue);
-      case OfMessage(var owner, var _, var _) -> owner.equals(queue);
-      case OfPayload(var owner, var _) -> owner.equals(queue);
-      case OfLease(var owner, var _) -> owner.equals(queue);
-      case OfConsumer(var owner, var _) -> owner.equals(queue);
-      case OfDigest(var owner) -> owner.equals(queue);
-      case OfDelayed(var owner, var _, var _, var _) -> owner.equals(queue);
-      case OfUniqueKey(var owner, var _) -> owner.equals(queue);
-      case RecordKey.OfLanes lane -> lane.queue().equals(queue);
-      case OfFailure(var owner, var _) -> owner.equals(queue);
-      case OfIdempotencyKey(var owner, var _) -> owner.equals(queue);
-      case OfKeyCheck(var owner, var _, var _) -> owner.equals(queue);
-      case OfKeyDeadline(var owner) -> owner.equals(queue);
-      case RecordKey.OfDeclaredSchedules(var owner) -> owner.equals(queue);
-      case OfTenantSettings(var owner, var _) -> owner.equals(queue);
-      case OfGroup(),
-          OfCatalogue(_),
-          OfSettings(_),
-          OfConfig(_),
-          OfSharedLimit(_),
-          OfApiKey(_),
-          OfAuthentication(),
-          RecordKey.OfDirectory(),
-          RecordKey.OfFence(),
-          OfMember(_) ->
-          false;
-    };
   }
 }

@@ -41,29 +41,29 @@ public final class RecordKeyOrder implements Comparator<RecordKey> {
   @Override
   public int compare(RecordKey left, RecordKey right) {
     int byType = left.type().compareTo(right.type());
-    return byType != 0 ? byType : compareWithinType(left, right);
+    if (byType != 0) {
+      return byType;
+    }
+    int byQueue = left.queue().compareTo(right.queue());
+    return byQueue != 0 ? byQueue : compareWithinQueue(left, right);
   }
 
-  private static int compareWithinType(RecordKey left, RecordKey right) {
+  private static int compareWithinQueue(RecordKey left, RecordKey right) {
     return switch (left) {
-      case OfGroup() -> 0;
-      case OfQueue(var queue) -> queue.compareTo(((OfQueue) right).queue());
-      case OfFlow flow -> compareFlows(flow, (OfFlow) right);
+      case OfFlow(_, var tenant) -> compareText(tenant, ((OfFlow) right).tenant());
       case OfMessage message -> compareMessages(message, (OfMessage) right);
-      case OfPayload payload -> comparePayloads(payload, (OfPayload) right);
-      case OfLease lease -> compareLeases(lease, (OfLease) right);
-      case OfConsumer consumer -> compareConsumers(consumer, (OfConsumer) right);
-      case OfDigest(var queue) -> queue.compareTo(((OfDigest) right).queue());
+      case OfPayload(_, var published) -> published.compareTo(((OfPayload) right).published());
+      case OfLease(_, var lease) -> lease.compareTo(((OfLease) right).lease());
+      case OfConsumer(_, var consumer) -> consumer.compareTo(((OfConsumer) right).consumer());
       case OfDelayed delayed -> compareDelayed(delayed, (OfDelayed) right);
       case RecordKey.OfLanes lane -> compareLanes(lane, (RecordKey.OfLanes) right);
-      case OfUniqueKey name -> compareNames(name, (OfUniqueKey) right);
-      case OfFailure failure -> compareFailures(failure, (OfFailure) right);
-      case OfIdempotencyKey key -> compareIdempotencyKeys(key, (OfIdempotencyKey) right);
+      case OfUniqueKey(_, var key) -> compareText(key, ((OfUniqueKey) right).uniqueKey());
+      case OfFailure(_, var published) -> published.compareTo(((OfFailure) right).published());
+      case OfIdempotencyKey(_, var key) ->
+          compareText(key, ((OfIdempotencyKey) right).idempotencyKey());
       case OfKeyCheck expiry -> compareKeyChecks(expiry, (OfKeyCheck) right);
-      case OfKeyDeadline(var queue) -> queue.compareTo(((OfKeyDeadline) right).queue());
-      case RecordKey.OfDeclaredSchedules(var queue) ->
-          queue.compareTo(((RecordKey.OfDeclaredSchedules) right).queue());
-      case OfTenantSettings settings -> compareTenantSettings(settings, (OfTenantSettings) right);
+      case OfTenantSettings(_, var tenant) ->
+          compareText(tenant, ((OfTenantSettings) right).tenant());
       case OfCatalogue(var name) -> compareText(name, ((OfCatalogue) right).name());
       case OfSharedLimit(var sharedLimit) ->
           compareText(sharedLimit, ((OfSharedLimit) right).sharedLimit());
@@ -74,40 +74,18 @@ public final class RecordKeyOrder implements Comparator<RecordKey> {
       }
       case OfConfig(var name) -> compareText(name, ((OfConfig) right).name());
       case OfApiKey(var id) -> compareText(id, ((OfApiKey) right).id());
-      case OfAuthentication(), RecordKey.OfDirectory(), RecordKey.OfFence() -> 0;
       case OfMember(var nodeId) -> Long.compare(nodeId, ((OfMember) right).nodeId());
+      case OfQueue _, OfDigest _, OfKeyDeadline _, RecordKey.OfDeclaredSchedules _ -> 0;
+      case OfGroup(), OfAuthentication(), RecordKey.OfDirectory(), RecordKey.OfFence() -> 0;
     };
   }
 
-  private static int compareTenantSettings(OfTenantSettings left, OfTenantSettings right) {
-    int byQueue = left.queue().compareTo(right.queue());
-    return byQueue != 0 ? byQueue : compareText(left.tenant(), right.tenant());
-  }
-
-  private static int compareFlows(OfFlow left, OfFlow right) {
-    int byQueue = left.queue().compareTo(right.queue());
-    return byQueue != 0 ? byQueue : compareText(left.tenant(), right.tenant());
-  }
-
   private static int compareMessages(OfMessage left, OfMessage right) {
-    int byQueue = left.queue().compareTo(right.queue());
-    if (byQueue != 0) {
-      return byQueue;
-    }
     int byTenant = compareText(left.tenant(), right.tenant());
     return byTenant != 0 ? byTenant : left.position().compareTo(right.position());
   }
 
-  private static int comparePayloads(OfPayload left, OfPayload right) {
-    int byQueue = left.queue().compareTo(right.queue());
-    return byQueue != 0 ? byQueue : left.published().compareTo(right.published());
-  }
-
   private static int compareDelayed(OfDelayed left, OfDelayed right) {
-    int byQueue = left.queue().compareTo(right.queue());
-    if (byQueue != 0) {
-      return byQueue;
-    }
     int byTenant = compareText(left.tenant(), right.tenant());
     if (byTenant != 0) {
       return byTenant;
@@ -117,10 +95,7 @@ public final class RecordKeyOrder implements Comparator<RecordKey> {
   }
 
   private static int compareLanes(RecordKey.OfLanes left, RecordKey.OfLanes right) {
-    int order = left.queue().compareTo(right.queue());
-    if (order == 0) {
-      order = compareText(left.tenant(), right.tenant());
-    }
+    int order = compareText(left.tenant(), right.tenant());
     if (order == 0 && left instanceof RecordKey.OfLaneTimer timer) {
       order = Long.compare(timer.micros(), ((RecordKey.OfLaneTimer) right).micros());
     }
@@ -132,38 +107,9 @@ public final class RecordKeyOrder implements Comparator<RecordKey> {
         : order;
   }
 
-  private static int compareNames(OfUniqueKey left, OfUniqueKey right) {
-    int byQueue = left.queue().compareTo(right.queue());
-    return byQueue != 0 ? byQueue : compareText(left.uniqueKey(), right.uniqueKey());
-  }
-
-  private static int compareFailures(OfFailure left, OfFailure right) {
-    int byQueue = left.queue().compareTo(right.queue());
-    return byQueue != 0 ? byQueue : left.published().compareTo(right.published());
-  }
-
-  private static int compareIdempotencyKeys(OfIdempotencyKey left, OfIdempotencyKey right) {
-    int byQueue = left.queue().compareTo(right.queue());
-    return byQueue != 0 ? byQueue : compareText(left.idempotencyKey(), right.idempotencyKey());
-  }
-
   private static int compareKeyChecks(OfKeyCheck left, OfKeyCheck right) {
-    int byQueue = left.queue().compareTo(right.queue());
-    if (byQueue != 0) {
-      return byQueue;
-    }
     int byTime = Long.compare(left.checkMicros(), right.checkMicros());
     return byTime != 0 ? byTime : compareText(left.idempotencyKey(), right.idempotencyKey());
-  }
-
-  private static int compareLeases(OfLease left, OfLease right) {
-    int byQueue = left.queue().compareTo(right.queue());
-    return byQueue != 0 ? byQueue : left.lease().compareTo(right.lease());
-  }
-
-  private static int compareConsumers(OfConsumer left, OfConsumer right) {
-    int byQueue = left.queue().compareTo(right.queue());
-    return byQueue != 0 ? byQueue : left.consumer().compareTo(right.consumer());
   }
 
   /**
