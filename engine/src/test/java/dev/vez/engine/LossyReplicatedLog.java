@@ -1,8 +1,7 @@
 package dev.vez.engine;
 
-import dev.vez.engine.group.SoleMemberGroup;
 import dev.vez.engine.standalone.StandaloneLog;
-import dev.vez.ports.consensus.ConsensusListener;
+import dev.vez.ports.consensus.ForwardingLog;
 import dev.vez.ports.consensus.ProposalResult;
 import dev.vez.ports.runtime.RandomSource;
 import dev.vez.ports.storage.AppliedPosition;
@@ -12,28 +11,22 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
 
 /**
- * A consensus group that loses proposals, rejects them, commits them late, or commits them without
- * reporting it.
+ * A log that loses proposals, rejects them, commits them late, or commits them without reporting
+ * it.
  */
-final class LossyReplicatedLog extends SoleMemberGroup {
+final class LossyReplicatedLog extends ForwardingLog {
 
-  private final StandaloneLog log;
   private final RandomSource chance;
   private final BooleanSupplier isLossy;
   private final ArrayDeque<Runnable> late = new ArrayDeque<>();
 
   /**
-   * @param isLossy whether the group is unreliable at the moment
+   * @param isLossy whether the log is unreliable at the moment
    */
   LossyReplicatedLog(AppliedPosition applied, RandomSource chance, BooleanSupplier isLossy) {
-    this.log = new StandaloneLog(applied);
+    super(new StandaloneLog(applied));
     this.chance = chance;
     this.isLossy = isLossy;
-  }
-
-  @Override
-  public void start(long appliedIndex, ConsensusListener listener) {
-    log.start(appliedIndex, listener);
   }
 
   @Override
@@ -42,31 +35,21 @@ final class LossyReplicatedLog extends SoleMemberGroup {
       late.remove().run();
     }
     if (!isLossy.getAsBoolean()) {
-      return log.propose(expectedTerm, entry);
+      return super.propose(expectedTerm, entry);
     }
     return switch (upTo(6)) {
       case 0 -> unknown();
       case 1 -> CompletableFuture.completedFuture(new ProposalResult.NotLeader());
       case 2 -> {
-        late.add(() -> log.propose(expectedTerm, entry));
+        late.add(() -> super.propose(expectedTerm, entry));
         yield unknown();
       }
       case 3 -> {
-        log.propose(expectedTerm, entry);
+        super.propose(expectedTerm, entry);
         yield unknown();
       }
-      default -> log.propose(expectedTerm, entry);
+      default -> super.propose(expectedTerm, entry);
     };
-  }
-
-  @Override
-  public boolean isDurableOnCommit() {
-    return log.isDurableOnCommit();
-  }
-
-  @Override
-  public void stop(String cause) {
-    log.stop(cause);
   }
 
   private int upTo(int bound) {

@@ -2,9 +2,8 @@ package dev.vez.engine;
 
 import dev.vez.domain.statemachine.Proposal;
 import dev.vez.engine.codec.LogEntryCodec;
-import dev.vez.engine.group.SoleMemberGroup;
 import dev.vez.engine.standalone.StandaloneLog;
-import dev.vez.ports.consensus.ConsensusListener;
+import dev.vez.ports.consensus.ForwardingLog;
 import dev.vez.ports.consensus.ProposalResult;
 import dev.vez.ports.consensus.ReplicatedLog;
 import dev.vez.ports.storage.AppliedPosition;
@@ -12,15 +11,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 
-/** A consensus group with a limit on the size of entries, as in a cluster. Keeps all proposals. */
-public final class SizeLimitedReplicatedLog extends SoleMemberGroup {
+/** A log with a limit on the size of entries, as in a cluster. Keeps all proposals. */
+public final class SizeLimitedReplicatedLog extends ForwardingLog {
 
-  private final StandaloneLog log;
   private final int entryBytesMax;
   private final List<Proposal> proposals = new ArrayList<>();
 
   public SizeLimitedReplicatedLog(AppliedPosition applied, int entryBytesMax) {
-    this.log = new StandaloneLog(applied);
+    super(new StandaloneLog(applied));
     this.entryBytesMax = entryBytesMax;
   }
 
@@ -30,24 +28,9 @@ public final class SizeLimitedReplicatedLog extends SoleMemberGroup {
   }
 
   @Override
-  public void start(long appliedIndex, ConsensusListener listener) {
-    log.start(appliedIndex, listener);
-  }
-
-  @Override
   public CompletionStage<ProposalResult> propose(long expectedTerm, byte[] entry) {
     ReplicatedLog.checkEntry(entry, entryBytesMax);
     proposals.add(LogEntryCodec.decode(entry.clone()));
-    return log.propose(expectedTerm, entry);
-  }
-
-  @Override
-  public boolean isDurableOnCommit() {
-    return log.isDurableOnCommit();
-  }
-
-  @Override
-  public void stop(String cause) {
-    log.stop(cause);
+    return super.propose(expectedTerm, entry);
   }
 }

@@ -5,11 +5,14 @@ import dev.vez.domain.config.GroupSettings;
 import dev.vez.domain.config.Settings;
 import dev.vez.domain.config.SettingsChange;
 import dev.vez.domain.config.Target;
+import dev.vez.domain.id.GroupId;
 import dev.vez.domain.id.LeaseId;
 import dev.vez.domain.id.MessageId;
 import dev.vez.domain.id.QueueId;
 import dev.vez.domain.message.Bytes;
 import dev.vez.domain.message.LeasedMessage;
+import dev.vez.domain.record.Mutation;
+import dev.vez.domain.record.RecordKey;
 import dev.vez.domain.statemachine.MachineVersion;
 import dev.vez.engine.admin.AdminOptions;
 import dev.vez.engine.admission.RequestLimits;
@@ -43,13 +46,13 @@ import dev.vez.ports.runtime.VirtualProcess;
 import dev.vez.ports.runtime.VirtualScheduler;
 import dev.vez.ports.storage.AppliedPosition;
 import dev.vez.ports.storage.FakeFreeSpace;
+import dev.vez.ports.storage.ForwardingStores;
 import dev.vez.ports.storage.InMemoryNodeFiles;
 import dev.vez.ports.storage.InMemoryStateStore;
 import dev.vez.ports.storage.InMemoryStateStores;
 import dev.vez.ports.storage.StateStore;
-import dev.vez.ports.storage.StateStoreFactory;
+import dev.vez.ports.storage.StoreWrite;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -205,6 +208,23 @@ public final class TestNode {
 
   public InMemoryStateStore store() {
     return Objects.requireNonNull(store, "Expected the store to be open");
+  }
+
+  /** Deletes payloads directly in the store, without the engine. */
+  public void losePayloads() {
+    AppliedPosition applied = store().applied();
+    List<Mutation> losses =
+        store().image().all(RecordKey.Type.PAYLOAD).stream()
+            .<Mutation>map(record -> new Mutation.Remove(record.key()))
+            .toList();
+    // The next entry of the engine gets the index after this one.
+    crash(unsynced -> unsynced);
+    replaceProcess();
+    var opened = disk.open(GroupId.DEFAULT.number());
+    opened.write(new StoreWrite(new AppliedPosition(applied.index() + 1, applied.term()), losses));
+    opened.sync();
+    opened.close();
+    start();
   }
 
   public String createQueue(String name) {
@@ -426,33 +446,17 @@ public final class TestNode {
   }
 
   /** Opens the store of the disk and remembers it. */
-  private final class OpenedStores implements StateStoreFactory {
+  private final class OpenedStores extends ForwardingStores {
+
+    OpenedStores() {
+      super(disk);
+    }
 
     @Override
     public StateStore open(int group) {
       InMemoryStateStore opened = disk.open(group);
       store = opened;
       return opened;
-    }
-
-    @Override
-    public boolean exists(int group) {
-      return disk.exists(group);
-    }
-
-    @Override
-    public void delete(int group) {
-      disk.delete(group);
-    }
-
-    @Override
-    public void setAside(int group) {
-      disk.setAside(group);
-    }
-
-    @Override
-    public AppliedPosition restore(int group, Path checkpoint) {
-      return disk.restore(group, checkpoint);
     }
 
     @Override
@@ -465,11 +469,6 @@ public final class TestNode {
     @Override
     public long messageBytes(int group, QueueId queue) {
       return disk.messageBytes(group, queue);
-    }
-
-    @Override
-    public void close() {
-      disk.close();
     }
   }
 }

@@ -64,13 +64,15 @@ class RecordCacheTest {
         model.apply(write);
 
         String lane = lane();
-        assertThat(store.readLane(QUEUE, TENANT, lane)).isEqualTo(model.lane(QUEUE, TENANT, lane));
-        assertThat(store.readUniqueKey(QUEUE, KEY)).isEqualTo(model.name(QUEUE, KEY));
+        assertThat(store.readLane(QUEUE, TENANT, lane))
+            .isEqualTo(model.readLane(QUEUE, TENANT, lane));
+        assertThat(store.readUniqueKey(QUEUE, KEY)).isEqualTo(model.readUniqueKey(QUEUE, KEY));
         // Mostly from the start, as deliveries do.
         var start = random.nextInt(4) == 0 ? position() : MessagePosition.NONE;
         var from = new OfLaneMessage(QUEUE, TENANT, lane, start);
         int limit = 1 + random.nextInt(POSITIONS);
-        assertThat(store.readLaneRecords(from, limit)).isEqualTo(model.laneRecords(from, limit));
+        assertThat(store.readLaneRecords(from, limit))
+            .isEqualTo(model.readLaneRecords(from, limit));
       }
     }
   }

@@ -4,31 +4,18 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.vez.domain.command.CatalogueCommand;
 import dev.vez.domain.command.RequireAuthentication;
-import dev.vez.domain.id.GroupId;
 import dev.vez.domain.record.ApiKeyRecord;
 import dev.vez.engine.catalogue.ApiKeyView;
 import dev.vez.engine.catalogue.ApiKeyViews;
-import dev.vez.ports.api.ApiKeyAdmin;
-import dev.vez.ports.api.Caller;
-import dev.vez.ports.api.Checkpoints;
-import dev.vez.ports.api.ClusterAdmin;
-import dev.vez.ports.api.ConfigAdmin;
-import dev.vez.ports.api.EraseTenantUseCase;
-import dev.vez.ports.api.GroupAdmin;
-import dev.vez.ports.api.Messaging;
-import dev.vez.ports.api.Monitoring;
-import dev.vez.ports.api.QueueAdmin;
-import dev.vez.ports.api.QueueMaintenance;
-import dev.vez.ports.api.SettingsAdmin;
 import dev.vez.ports.api.UseCases;
 import dev.vez.ports.result.Done;
 import dev.vez.ports.result.Rejection;
 import dev.vez.ports.result.Result;
 import dev.vez.ports.runtime.VirtualProcess;
 import dev.vez.ports.runtime.VirtualScheduler;
+import java.lang.reflect.Proxy;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
@@ -96,7 +83,7 @@ class ClientAccessTest {
     AccessControl control =
         new AccessControl(
             copy, new AccessOptions(bootstrapKey, () -> 1, 10), process, process, this::refresh);
-    ClientAccess access = new ClientAccess(control, new NoUseCases(), this::commit, process);
+    ClientAccess access = new ClientAccess(control, noUseCases(), this::commit, process);
     access.start();
     return access;
   }
@@ -114,66 +101,13 @@ class ClientAccessTest {
     return CompletableFuture.completedFuture(Result.accepted(Done.INSTANCE));
   }
 
-  private static final class NoUseCases implements UseCases {
-
-    @Override
-    public EraseTenantUseCase erasure(Caller caller) {
-      throw new UnsupportedOperationException();
-    }
-
-    @Override
-    public GroupAdmin groups(Caller caller) {
-      throw new UnsupportedOperationException();
-    }
-
-    @Override
-    public Optional<UseCases> of(GroupId group) {
-      return Optional.empty();
-    }
-
-    @Override
-    public Messaging messaging(Caller caller) {
-      throw new UnsupportedOperationException();
-    }
-
-    @Override
-    public Monitoring monitoring(Caller caller) {
-      throw new UnsupportedOperationException();
-    }
-
-    @Override
-    public QueueAdmin queues(Caller caller) {
-      throw new UnsupportedOperationException();
-    }
-
-    @Override
-    public QueueMaintenance maintenance(Caller caller) {
-      throw new UnsupportedOperationException();
-    }
-
-    @Override
-    public SettingsAdmin settings(Caller caller) {
-      throw new UnsupportedOperationException();
-    }
-
-    @Override
-    public ConfigAdmin config(Caller caller) {
-      throw new UnsupportedOperationException();
-    }
-
-    @Override
-    public ApiKeyAdmin apiKeys(Caller caller) {
-      throw new UnsupportedOperationException();
-    }
-
-    @Override
-    public Checkpoints checkpoints(Caller caller) {
-      throw new UnsupportedOperationException();
-    }
-
-    @Override
-    public Optional<ClusterAdmin> cluster(Caller caller) {
-      throw new UnsupportedOperationException();
-    }
+  private static UseCases noUseCases() {
+    return (UseCases)
+        Proxy.newProxyInstance(
+            UseCases.class.getClassLoader(),
+            new Class<?>[] {UseCases.class},
+            (_, method, _) -> {
+              throw new UnsupportedOperationException(method.getName());
+            });
   }
 }

@@ -2,10 +2,8 @@ package dev.vez.engine.delivery;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.vez.domain.id.GroupId;
 import dev.vez.domain.id.MessageId;
 import dev.vez.domain.record.LeaseRecord;
-import dev.vez.domain.record.Mutation;
 import dev.vez.domain.record.RecordKey;
 import dev.vez.engine.RecordingSink;
 import dev.vez.engine.TestNode;
@@ -16,8 +14,6 @@ import dev.vez.ports.delivery.SubscribeRequest;
 import dev.vez.ports.delivery.Subscription;
 import dev.vez.ports.result.Rejection;
 import dev.vez.ports.result.Result;
-import dev.vez.ports.storage.AppliedPosition;
-import dev.vez.ports.storage.StoreWrite;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
@@ -214,7 +210,7 @@ class DeliveryTest {
   @Test
   void shouldStopTheGroupWhenThePayloadOfALeasedMessageIsMissing() {
     MessageId id = node.published("orders", "x".repeat(3_000));
-    losePayloads();
+    node.losePayloads();
 
     RecordingSink sink = node.consume("orders", 2);
     node.scheduler.runReady();
@@ -341,22 +337,5 @@ class DeliveryTest {
     return node.store().image().all(RecordKey.Type.LEASE).stream()
         .map(record -> ((LeaseRecord) record).message().id())
         .toList();
-  }
-
-  /** Deletes payloads directly in the store, without the engine. */
-  private void losePayloads() {
-    AppliedPosition applied = node.store().applied();
-    List<Mutation> losses =
-        node.store().image().all(RecordKey.Type.PAYLOAD).stream()
-            .<Mutation>map(record -> new Mutation.Remove((RecordKey.OfPayload) record.key()))
-            .toList();
-    // The next entry of the engine gets the index after this one.
-    node.crash(unsynced -> unsynced);
-    node.replaceProcess();
-    var store = node.disk.open(GroupId.DEFAULT.number());
-    store.write(new StoreWrite(new AppliedPosition(applied.index() + 1, applied.term()), losses));
-    store.sync();
-    store.close();
-    node.start();
   }
 }

@@ -2,7 +2,10 @@ package dev.vez.engine.group;
 
 import dev.vez.domain.statemachine.Proposal;
 import dev.vez.engine.codec.LogEntryCodec;
+import dev.vez.ports.consensus.ChangeResult;
 import dev.vez.ports.consensus.ConsensusListener;
+import dev.vez.ports.consensus.GroupView;
+import dev.vez.ports.consensus.MembershipChange;
 import dev.vez.ports.consensus.ProposalResult;
 import dev.vez.ports.consensus.ReplicatedLog;
 import dev.vez.ports.storage.AppliedPosition;
@@ -14,8 +17,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
-/** A consensus group in which the test decides the outcome of each proposal. */
-final class ManualReplicatedLog extends SoleMemberGroup {
+/** A log with one member, in which the test decides the outcome of each proposal. */
+final class ManualReplicatedLog implements ReplicatedLog {
+
+  private static final ChangeResult ALONE = new ChangeResult.Failed("the group has one member");
 
   private static final class Pending {
     final byte[] bytes;
@@ -63,6 +68,29 @@ final class ManualReplicatedLog extends SoleMemberGroup {
   @Override
   public boolean isDurableOnCommit() {
     return durableOnCommit;
+  }
+
+  @Override
+  public CompletionStage<ChangeResult> changeMembers(MembershipChange change) {
+    return CompletableFuture.completedFuture(ALONE);
+  }
+
+  @Override
+  public CompletionStage<ChangeResult> transferLeadership(long nodeId) {
+    return CompletableFuture.completedFuture(ALONE);
+  }
+
+  @Override
+  public void reportLeaderDown(long nodeId) {}
+
+  @Override
+  public CompletionStage<ChangeResult> takeSnapshot() {
+    return CompletableFuture.completedFuture(ALONE);
+  }
+
+  @Override
+  public GroupView view() {
+    return new GroupView(0, 0, List.of(), 0, 0, 0);
   }
 
   @Override

@@ -15,12 +15,10 @@ import dev.vez.ports.runtime.Clock;
 import dev.vez.ports.runtime.InMemoryClockOffsetStore;
 import dev.vez.ports.runtime.VirtualProcess;
 import dev.vez.ports.runtime.VirtualScheduler;
-import dev.vez.ports.storage.AppliedPosition;
+import dev.vez.ports.storage.ForwardingStores;
 import dev.vez.ports.storage.InMemoryStateStore;
 import dev.vez.ports.storage.InMemoryStateStores;
 import dev.vez.ports.storage.StateStore;
-import dev.vez.ports.storage.StateStoreFactory;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -204,38 +202,17 @@ final class TestGroup implements GroupListener<ScriptedMachine> {
   }
 
   /** Creates in-memory stores and remembers the latest. */
-  private final class OpenedStores implements StateStoreFactory {
+  private final class OpenedStores extends ForwardingStores {
+
+    OpenedStores() {
+      super(stores);
+    }
 
     @Override
     public StateStore open(int group) {
       InMemoryStateStore opened = stores.open(group);
       store = opened;
       return opened;
-    }
-
-    @Override
-    public boolean exists(int group) {
-      return stores.exists(group);
-    }
-
-    @Override
-    public void delete(int group) {
-      stores.delete(group);
-    }
-
-    @Override
-    public void setAside(int group) {
-      stores.setAside(group);
-    }
-
-    @Override
-    public AppliedPosition restore(int group, Path checkpoint) {
-      return stores.restore(group, checkpoint);
-    }
-
-    @Override
-    public void close() {
-      stores.close();
     }
   }
 }

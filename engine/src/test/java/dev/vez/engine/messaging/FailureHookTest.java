@@ -4,12 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.vez.domain.command.NackMessage;
 import dev.vez.domain.command.NackVerdict;
-import dev.vez.domain.id.GroupId;
 import dev.vez.domain.id.LeaseId;
 import dev.vez.domain.id.MessageId;
 import dev.vez.domain.message.LeasedMessage;
-import dev.vez.domain.record.Mutation;
-import dev.vez.domain.record.RecordKey;
 import dev.vez.engine.RecordingSink;
 import dev.vez.engine.TestNode;
 import dev.vez.engine.group.GroupStatus;
@@ -21,8 +18,6 @@ import dev.vez.ports.hooks.EnqueueHookOutput;
 import dev.vez.ports.hooks.FailureHook;
 import dev.vez.ports.result.Rejection;
 import dev.vez.ports.result.Result;
-import dev.vez.ports.storage.AppliedPosition;
-import dev.vez.ports.storage.StoreWrite;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -326,7 +321,7 @@ class FailureHookTest {
   void shouldStopTheGroupWhenThePayloadOfALeasedMessageIsMissing() {
     RecordingSink sink = deciding(new NackVerdict.Retry(0));
     Delivery delivery = delivered(sink, "m");
-    losePayloads();
+    node.losePayloads();
 
     assertThat(node.rejected(nack(delivery, ""))).isInstanceOf(Rejection.OutcomeUnknown.class);
     node.scheduler.runReady();
@@ -346,23 +341,6 @@ class FailureHookTest {
     node.scheduler.runReady();
 
     assertThat(node.services().status()).isInstanceOf(GroupStatus.Failed.class);
-  }
-
-  /** Deletes payloads directly in the store, without the engine. */
-  private void losePayloads() {
-    AppliedPosition applied = node.store().applied();
-    List<Mutation> losses =
-        node.store().image().all(RecordKey.Type.PAYLOAD).stream()
-            .<Mutation>map(record -> new Mutation.Remove((RecordKey.OfPayload) record.key()))
-            .toList();
-    // The next entry of the engine gets the index after this one.
-    node.crash(unsynced -> unsynced);
-    node.replaceProcess();
-    var store = node.disk.open(GroupId.DEFAULT.number());
-    store.write(new StoreWrite(new AppliedPosition(applied.index() + 1, applied.term()), losses));
-    store.sync();
-    store.close();
-    node.start();
   }
 
   /**

@@ -4,14 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.vez.domain.command.Tick;
 import dev.vez.domain.statemachine.Proposal;
+import dev.vez.ports.consensus.ForwardingListener;
+import dev.vez.ports.consensus.RecordingListener;
 import dev.vez.ports.consensus.ReplicatedLogContract;
 import dev.vez.ports.consensus.ReplicatedLogFactory;
 import dev.vez.ports.storage.AppliedPosition;
-import java.nio.file.Path;
+import dev.vez.ports.storage.InMemoryStateStores;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.Test;
 
@@ -57,9 +57,14 @@ class StandaloneLogTest extends ReplicatedLogContract {
     assertThat(heard.entries).isEmpty();
   }
 
-  private static final class Heard implements InProcessConsensusListener {
+  private static final class Heard extends ForwardingListener
+      implements InProcessConsensusListener {
 
     private final List<String> entries = new ArrayList<>();
+
+    Heard() {
+      super(new RecordingListener(new InMemoryStateStores().open(0)));
+    }
 
     @Override
     public void onCommitted(long index, long term, Proposal proposal) {
@@ -70,25 +75,6 @@ class StandaloneLogTest extends ReplicatedLogContract {
     @Override
     public void onCommitted(long index, long term, byte[] entry) {
       entries.add(index + " in " + term + ": bytes");
-    }
-
-    @Override
-    public void onLeaderReady(long term) {}
-
-    @Override
-    public void onLeadershipLost(long term) {}
-
-    @Override
-    public void onLeaderKnown(long nodeId) {}
-
-    @Override
-    public CompletionStage<AppliedPosition> onSnapshotRequested(Path folder) {
-      return CompletableFuture.failedFuture(new IllegalStateException("Expected no snapshot"));
-    }
-
-    @Override
-    public CompletionStage<AppliedPosition> onSnapshotInstalled(Path folder) {
-      return CompletableFuture.failedFuture(new IllegalStateException("Expected no snapshot"));
     }
 
     @Override

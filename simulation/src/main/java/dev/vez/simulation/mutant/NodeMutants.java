@@ -3,6 +3,7 @@ package dev.vez.simulation.mutant;
 import dev.vez.domain.id.GroupId;
 import dev.vez.domain.statemachine.Proposal;
 import dev.vez.ports.consensus.ChangeResult;
+import dev.vez.ports.consensus.ForwardingLog;
 import dev.vez.ports.consensus.MembershipChange;
 import dev.vez.ports.consensus.ProposalResult;
 import dev.vez.ports.consensus.ReplicatedLog;

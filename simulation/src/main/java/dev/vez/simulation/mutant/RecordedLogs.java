@@ -4,6 +4,7 @@ import dev.vez.domain.queue.QueueStateMachine;
 import dev.vez.domain.statemachine.LogEntry;
 import dev.vez.domain.statemachine.Proposal;
 import dev.vez.engine.codec.LogEntryCodec;
+import dev.vez.ports.consensus.ForwardingListener;
 import dev.vez.ports.consensus.ReplicatedLog;
 import dev.vez.ports.storage.AppliedPosition;
 import dev.vez.ports.storage.InMemoryStateStores;
@@ -49,8 +50,7 @@ public final class RecordedLogs {
               plan.with(
                   Wrappers.consensus(
                       (group, number) ->
-                          new Recorder(
-                              group, logs.computeIfAbsent(number, _ -> new TreeMap<>())))));
+                          recording(group, logs.computeIfAbsent(number, _ -> new TreeMap<>())))));
       for (var log : logs.entrySet()) {
         Files.write(
             Path.of(args[0], "seed-" + plan.seed() + "-group-" + log.getKey()),
@@ -88,22 +88,20 @@ public final class RecordedLogs {
     return index + " " + term + " " + Base64.getEncoder().encodeToString(entry);
   }
 
-  private static final class Recorder extends ForwardingLog {
-
-    private final NavigableMap<Long, String> log;
-
-    Recorder(ReplicatedLog group, NavigableMap<Long, String> log) {
-      super(group);
-      this.log = log;
-    }
-
-    @Override
-    void onCommitted(long index, long term, byte[] entry) {
-      if (!isDurableOnCommit()) {
-        log.tailMap(index).clear(); // A standalone node loses unsynced entries in a crash.
-      }
-      log.put(index, line(index, term, entry));
-      super.onCommitted(index, term, entry);
-    }
+  private static ReplicatedLog recording(ReplicatedLog log, NavigableMap<Long, String> lines) {
+    return Wrappers.listening(
+        log,
+        listener ->
+            new ForwardingListener(listener) {
+              @Override
+              public void onCommitted(long index, long term, byte[] entry) {
+                if (!log.isDurableOnCommit()) {
+                  // A standalone node loses unsynced entries in a crash.
+                  lines.tailMap(index).clear();
+                }
+                lines.put(index, line(index, term, entry));
+                super.onCommitted(index, term, entry);
+              }
+            });
   }
 }

@@ -17,6 +17,7 @@ import dev.vez.domain.record.StateRecord;
 import dev.vez.domain.record.SweepTask;
 import dev.vez.domain.record.UniqueKeyRecord;
 import dev.vez.domain.record.UniqueKeyState;
+import dev.vez.ports.storage.ForwardingStore;
 import dev.vez.ports.storage.StoreException;
 import dev.vez.simulation.audit.Invariant;
 import dev.vez.simulation.workload.Feature;

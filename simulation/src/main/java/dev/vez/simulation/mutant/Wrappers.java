@@ -6,6 +6,9 @@ import dev.vez.domain.statemachine.Proposal;
 import dev.vez.engine.EnginePorts;
 import dev.vez.engine.codec.LogEntryCodec;
 import dev.vez.ports.api.Messaging;
+import dev.vez.ports.consensus.ConsensusListener;
+import dev.vez.ports.consensus.ForwardingListener;
+import dev.vez.ports.consensus.ForwardingLog;
 import dev.vez.ports.consensus.Incarnation;
 import dev.vez.ports.consensus.ProposalResult;
 import dev.vez.ports.consensus.ReplicatedLog;
@@ -14,12 +17,13 @@ import dev.vez.ports.hooks.HookCompiler;
 import dev.vez.ports.hooks.ScriptConfig;
 import dev.vez.ports.runtime.Clock;
 import dev.vez.ports.storage.AppliedPosition;
+import dev.vez.ports.storage.ForwardingStore;
+import dev.vez.ports.storage.ForwardingStores;
 import dev.vez.ports.storage.StateStore;
 import dev.vez.ports.storage.StateStoreFactory;
 import dev.vez.ports.storage.StoreWrite;
 import dev.vez.simulation.world.NodeFactory;
 import dev.vez.simulation.world.SeededRandom;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiFunction;
@@ -34,8 +38,7 @@ final class Wrappers {
   /** Wraps each store. */
   static NodeFactory store(UnaryOperator<StateStore> wrap) {
     return ports(
-        (it, _) ->
-            with(it, it.clock(), new WrappedStores(it.stores(), wrap), it.consensus(), it.hooks()));
+        (it, _) -> with(it, it.clock(), wrapping(it.stores(), wrap), it.consensus(), it.hooks()));
   }
 
   /** Changes what each entry writes to the store. */
@@ -92,12 +95,27 @@ final class Wrappers {
   }
 
   /** Returns a replica that changes each committed entry, given its term. */
-  static ReplicatedLog applying(ReplicatedLog group, BiFunction<Proposal, Long, Proposal> change) {
-    return new ForwardingLog(group) {
+  static ReplicatedLog applying(ReplicatedLog log, BiFunction<Proposal, Long, Proposal> change) {
+    return listening(
+        log,
+        listener ->
+            new ForwardingListener(listener) {
+              @Override
+              public void onCommitted(long index, long term, byte[] entry) {
+                super.onCommitted(
+                    index,
+                    term,
+                    LogEntryCodec.encode(change.apply(LogEntryCodec.decode(entry), term)));
+              }
+            });
+  }
+
+  /** Returns a replica whose listener is wrapped. */
+  static ReplicatedLog listening(ReplicatedLog log, UnaryOperator<ConsensusListener> wrap) {
+    return new ForwardingLog(log) {
       @Override
-      void onCommitted(long index, long term, byte[] entry) {
-        super.onCommitted(
-            index, term, LogEntryCodec.encode(change.apply(LogEntryCodec.decode(entry), term)));
+      public void start(long appliedIndex, ConsensusListener listener) {
+        super.start(appliedIndex, wrap.apply(listener));
       }
     };
   }
@@ -122,6 +140,16 @@ final class Wrappers {
   static NodeFactory hooks(UnaryOperator<HookCompiler> wrap) {
     return ports(
         (it, _) -> with(it, it.clock(), it.stores(), it.consensus(), it.hooks().andThen(wrap)));
+  }
+
+  private static StateStoreFactory wrapping(
+      StateStoreFactory stores, UnaryOperator<StateStore> wrap) {
+    return new ForwardingStores(stores) {
+      @Override
+      public StateStore open(int group) {
+        return wrap.apply(stores.open(group));
+      }
+    };
   }
 
   private static <C extends Command> Proposal changed(
@@ -177,41 +205,6 @@ final class Wrappers {
     @Override
     public void delete(int group) {
       deleting.delete(group);
-    }
-  }
-
-  /** Opens wrapped stores. */
-  private record WrappedStores(StateStoreFactory stores, UnaryOperator<StateStore> wrap)
-      implements StateStoreFactory {
-
-    @Override
-    public StateStore open(int group) {
-      return wrap.apply(stores.open(group));
-    }
-
-    @Override
-    public boolean exists(int group) {
-      return stores.exists(group);
-    }
-
-    @Override
-    public void delete(int group) {
-      stores.delete(group);
-    }
-
-    @Override
-    public void setAside(int group) {
-      stores.setAside(group);
-    }
-
-    @Override
-    public AppliedPosition restore(int group, Path checkpoint) {
-      return stores.restore(group, checkpoint);
-    }
-
-    @Override
-    public void close() {
-      stores.close();
     }
   }
 }

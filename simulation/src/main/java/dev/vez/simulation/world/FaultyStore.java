@@ -1,33 +1,17 @@
 package dev.vez.simulation.world;
 
-import dev.vez.domain.id.MessagePosition;
-import dev.vez.domain.id.QueueId;
-import dev.vez.domain.message.Bytes;
-import dev.vez.domain.message.FailureHistory;
-import dev.vez.domain.record.DeclaredSchedulesRecord;
-import dev.vez.domain.record.DelayedMessageRecord;
-import dev.vez.domain.record.FlowRecord;
-import dev.vez.domain.record.IdempotencyKeyCheckRecord;
-import dev.vez.domain.record.IdempotencyKeyRecord;
-import dev.vez.domain.record.LaneRecord;
-import dev.vez.domain.record.MessageRecord;
-import dev.vez.domain.record.RecordKey;
-import dev.vez.domain.record.StateRecord;
-import dev.vez.domain.record.UniqueKeyRecord;
+import dev.vez.domain.record.StateReader;
 import dev.vez.ports.storage.AppliedPosition;
+import dev.vez.ports.storage.ForwardingStore;
 import dev.vez.ports.storage.InMemoryStateStore;
-import dev.vez.ports.storage.StateStore;
 import dev.vez.ports.storage.StoreException;
 import dev.vez.ports.storage.StoreWrite;
 import dev.vez.simulation.audit.Event;
 import java.nio.file.Path;
-import java.util.List;
-import java.util.Optional;
-import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
+import java.util.function.Function;
 
 /** A store that reports all writes to the history, and randomly fails or loses power. */
-final class FaultyStore implements StateStore {
+final class FaultyStore extends ForwardingStore {
 
   private static final int RECOUNT_ONE_IN_WRITES = 200;
   private static final int FLUSH_ONE_IN_WRITES = 50;
@@ -56,6 +40,7 @@ final class FaultyStore implements StateStore {
       EntryReading reading,
       KeptDigest digest,
       boolean flushesAlone) {
+    super(store);
     this.digest = digest;
     this.flushesAlone = flushesAlone;
     this.world = world;
@@ -63,11 +48,6 @@ final class FaultyStore implements StateStore {
     this.incarnation = incarnation;
     this.store = store;
     this.reading = reading;
-  }
-
-  @Override
-  public AppliedPosition applied() {
-    return store.applied();
   }
 
   @Override
@@ -134,95 +114,12 @@ final class FaultyStore implements StateStore {
   }
 
   @Override
-  public List<MessageRecord> readMessages(
-      QueueId queue, String tenant, MessagePosition from, int limit) {
-    mayFailToRead();
-    return store.readMessages(queue, tenant, from, limit);
-  }
-
-  @Override
-  public Optional<Bytes> readPayload(QueueId queue, MessagePosition published) {
-    mayFailToRead();
-    return store.readPayload(queue, published);
-  }
-
-  @Override
-  public Optional<FailureHistory> readFailures(QueueId queue, MessagePosition published) {
-    mayFailToRead();
-    return store.readFailures(queue, published);
-  }
-
-  @Override
-  public List<DelayedMessageRecord> readDelayed(
-      QueueId queue,
-      String tenant,
-      long fromMicros,
-      MessagePosition from,
-      long untilMicros,
-      int limit) {
-    mayFailToRead();
-    return store.readDelayed(queue, tenant, fromMicros, from, untilMicros, limit);
-  }
-
-  @Override
-  public Optional<LaneRecord> readLane(QueueId queue, String tenant, String lane) {
-    mayFailToRead();
-    return store.readLane(queue, tenant, lane);
-  }
-
-  @Override
-  public List<StateRecord> readLaneRecords(RecordKey.OfLanes from, int limit) {
-    mayFailToRead();
-    return store.readLaneRecords(from, limit);
-  }
-
-  @Override
-  public Optional<UniqueKeyRecord> readUniqueKey(QueueId queue, String name) {
-    mayFailToRead();
-    return store.readUniqueKey(queue, name);
-  }
-
-  @Override
-  public Optional<DeclaredSchedulesRecord> readDeclaredSchedules(QueueId queue) {
-    mayFailToRead();
-    return store.readDeclaredSchedules(queue);
-  }
-
-  @Override
-  public List<FlowRecord> readFlows(QueueId queue, @Nullable String afterTenant, int limit) {
-    mayFailToRead();
-    return store.readFlows(queue, afterTenant, limit);
-  }
-
-  @Override
-  public Optional<IdempotencyKeyRecord> readIdempotencyKey(QueueId queue, String idempotencyKey) {
-    mayFailToRead();
-    return store.readIdempotencyKey(queue, idempotencyKey);
-  }
-
-  @Override
-  public List<IdempotencyKeyCheckRecord> readKeyChecks(
-      QueueId queue, long fromMicros, long untilMicros, int limit) {
-    mayFailToRead();
-    return store.readKeyChecks(queue, fromMicros, untilMicros, limit);
-  }
-
-  @Override
-  public void scan(RecordKey.Type type, Consumer<? super StateRecord> visitor) {
-    mayFailToRead();
-    store.scan(type, visitor);
-  }
-
-  @Override
-  public void close() {
-    store.close();
-  }
-
-  private void mayFailToRead() {
+  protected <T> T read(Function<StateReader, T> query) {
     if (world.faults().strikesOneIn(world.faults().rates().readErrorOneIn())) {
       fail(FaultKind.READ_ERROR);
       store.failNextRead();
     }
+    return query.apply(store);
   }
 
   private void fail(FaultKind kind) {

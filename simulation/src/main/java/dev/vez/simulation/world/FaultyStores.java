@@ -2,11 +2,11 @@ package dev.vez.simulation.world;
 
 import dev.vez.domain.id.GroupId;
 import dev.vez.ports.storage.AppliedPosition;
+import dev.vez.ports.storage.ForwardingStores;
 import dev.vez.ports.storage.InMemoryStateStore;
 import dev.vez.ports.storage.InMemoryStateStores;
 import dev.vez.ports.storage.RecordImage;
 import dev.vez.ports.storage.StateStore;
-import dev.vez.ports.storage.StateStoreFactory;
 import dev.vez.simulation.audit.Event;
 import java.nio.file.Path;
 import java.util.List;
@@ -15,7 +15,7 @@ import java.util.Objects;
 import java.util.TreeMap;
 
 /** The stores of one incarnation of a node, on a disk that survives it. They fail at random. */
-final class FaultyStores implements StateStoreFactory {
+final class FaultyStores extends ForwardingStores {
 
   private final World world;
   private final SimulatedNode node;
@@ -30,6 +30,7 @@ final class FaultyStores implements StateStoreFactory {
       InMemoryStateStores disk,
       int incarnation,
       boolean isReplicated) {
+    super(disk);
     this.isReplicated = isReplicated;
     this.world = world;
     this.node = node;
@@ -84,11 +85,6 @@ final class FaultyStores implements StateStoreFactory {
   }
 
   @Override
-  public boolean exists(int group) {
-    return disk.exists(group);
-  }
-
-  @Override
   public void delete(int group) {
     node.mayLosePower();
     disk.delete(group);
@@ -112,10 +108,5 @@ final class FaultyStores implements StateStoreFactory {
                   node.id(), restored.index(), new KeptDigest(store.image()).total()));
     }
     return restored;
-  }
-
-  @Override
-  public void close() {
-    disk.close();
   }
 }

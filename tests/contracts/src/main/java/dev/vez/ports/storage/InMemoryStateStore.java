@@ -1,24 +1,10 @@
 package dev.vez.ports.storage;
 
-import dev.vez.domain.id.MessagePosition;
-import dev.vez.domain.id.QueueId;
-import dev.vez.domain.message.Bytes;
-import dev.vez.domain.message.FailureHistory;
-import dev.vez.domain.record.DeclaredSchedulesRecord;
-import dev.vez.domain.record.DelayedMessageRecord;
-import dev.vez.domain.record.FlowRecord;
-import dev.vez.domain.record.IdempotencyKeyCheckRecord;
-import dev.vez.domain.record.IdempotencyKeyRecord;
-import dev.vez.domain.record.LaneRecord;
-import dev.vez.domain.record.MessageRecord;
-import dev.vez.domain.record.RecordKey;
-import dev.vez.domain.record.StateRecord;
-import dev.vez.domain.record.UniqueKeyRecord;
+import dev.vez.domain.record.StateReader;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
-import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.IntUnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -26,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * A store that loses unsynced data at {@link #close} and in a crash, which is the minimum that the
  * contract guarantees. Tests can inject failures.
  */
-public final class InMemoryStateStore implements StateStore {
+public final class InMemoryStateStore extends ForwardingReader implements StateStore {
 
   private enum Operation {
     READ,
@@ -124,88 +110,9 @@ public final class InMemoryStateStore implements StateStore {
   }
 
   @Override
-  public synchronized List<MessageRecord> readMessages(
-      QueueId queue, String tenant, MessagePosition from, int limit) {
+  protected synchronized <T> T read(Function<StateReader, T> query) {
     enter(Operation.READ);
-    return current.messages(queue, tenant, from, limit);
-  }
-
-  @Override
-  public synchronized Optional<Bytes> readPayload(QueueId queue, MessagePosition published) {
-    enter(Operation.READ);
-    return current.payload(queue, published);
-  }
-
-  @Override
-  public synchronized Optional<FailureHistory> readFailures(
-      QueueId queue, MessagePosition published) {
-    enter(Operation.READ);
-    return current.failures(queue, published);
-  }
-
-  @Override
-  public synchronized List<DelayedMessageRecord> readDelayed(
-      QueueId queue,
-      String tenant,
-      long fromMicros,
-      MessagePosition from,
-      long untilMicros,
-      int limit) {
-    enter(Operation.READ);
-    return current.delayed(queue, tenant, fromMicros, from, untilMicros, limit);
-  }
-
-  @Override
-  public synchronized Optional<LaneRecord> readLane(QueueId queue, String tenant, String lane) {
-    enter(Operation.READ);
-    return current.lane(queue, tenant, lane);
-  }
-
-  @Override
-  public synchronized List<StateRecord> readLaneRecords(RecordKey.OfLanes from, int limit) {
-    enter(Operation.READ);
-    return current.laneRecords(from, limit);
-  }
-
-  @Override
-  public synchronized Optional<UniqueKeyRecord> readUniqueKey(QueueId queue, String name) {
-    enter(Operation.READ);
-    return current.name(queue, name);
-  }
-
-  @Override
-  public synchronized Optional<DeclaredSchedulesRecord> readDeclaredSchedules(QueueId queue) {
-    enter(Operation.READ);
-    return current
-        .find(new RecordKey.OfDeclaredSchedules(queue))
-        .map(DeclaredSchedulesRecord.class::cast);
-  }
-
-  @Override
-  public synchronized List<FlowRecord> readFlows(
-      QueueId queue, @Nullable String afterTenant, int limit) {
-    enter(Operation.READ);
-    return current.flows(queue, afterTenant, limit);
-  }
-
-  @Override
-  public synchronized Optional<IdempotencyKeyRecord> readIdempotencyKey(
-      QueueId queue, String idempotencyKey) {
-    enter(Operation.READ);
-    return current.idempotencyKey(queue, idempotencyKey);
-  }
-
-  @Override
-  public synchronized List<IdempotencyKeyCheckRecord> readKeyChecks(
-      QueueId queue, long fromMicros, long untilMicros, int limit) {
-    enter(Operation.READ);
-    return current.keyChecks(queue, fromMicros, untilMicros, limit);
-  }
-
-  @Override
-  public synchronized void scan(RecordKey.Type type, Consumer<? super StateRecord> visitor) {
-    enter(Operation.READ);
-    current.all(type).forEach(visitor);
+    return query.apply(current);
   }
 
   @Override

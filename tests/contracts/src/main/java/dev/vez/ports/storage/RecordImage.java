@@ -4,6 +4,7 @@ import dev.vez.domain.id.MessagePosition;
 import dev.vez.domain.id.QueueId;
 import dev.vez.domain.message.Bytes;
 import dev.vez.domain.message.FailureHistory;
+import dev.vez.domain.record.DeclaredSchedulesRecord;
 import dev.vez.domain.record.DelayedMessageRecord;
 import dev.vez.domain.record.FailureHistoryRecord;
 import dev.vez.domain.record.FlowRecord;
@@ -24,6 +25,7 @@ import dev.vez.domain.record.RecordKey.OfKeyCheck;
 import dev.vez.domain.record.RecordKey.OfMessage;
 import dev.vez.domain.record.RecordKey.OfPayload;
 import dev.vez.domain.record.RecordKey.OfUniqueKey;
+import dev.vez.domain.record.StateReader;
 import dev.vez.domain.record.StateRecord;
 import dev.vez.domain.record.UniqueKeyRecord;
 import java.util.ArrayList;
@@ -33,6 +35,7 @@ import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
@@ -41,7 +44,7 @@ import org.jspecify.annotations.Nullable;
  * implementation of the mutations. The fake store uses two images, and tests compare real stores
  * with one.
  */
-public final class RecordImage {
+public final class RecordImage implements StateReader {
 
   /**
    * Grouped by type, which comes first in the order of keys, because many reads concern only one
@@ -107,8 +110,8 @@ public final class RecordImage {
     return List.copyOf(of(type).values());
   }
 
-  /** See {@link dev.vez.domain.record.StateReader#readMessages}. */
-  public List<MessageRecord> messages(
+  @Override
+  public List<MessageRecord> readMessages(
       QueueId queue, String tenant, MessagePosition from, int limit) {
     var page = new ArrayList<MessageRecord>();
     for (var record :
@@ -125,19 +128,19 @@ public final class RecordImage {
     return List.copyOf(page);
   }
 
-  /** See {@link dev.vez.domain.record.StateReader#readPayload}. */
-  public Optional<Bytes> payload(QueueId queue, MessagePosition published) {
+  @Override
+  public Optional<Bytes> readPayload(QueueId queue, MessagePosition published) {
     return find(new OfPayload(queue, published)).map(each -> ((PayloadRecord) each).payload());
   }
 
-  /** See {@link dev.vez.domain.record.StateReader#readFailures}. */
-  public Optional<FailureHistory> failures(QueueId queue, MessagePosition published) {
+  @Override
+  public Optional<FailureHistory> readFailures(QueueId queue, MessagePosition published) {
     return find(new OfFailure(queue, published))
         .map(each -> ((FailureHistoryRecord) each).history());
   }
 
-  /** See {@link dev.vez.domain.record.StateReader#readDelayed}. */
-  public List<DelayedMessageRecord> delayed(
+  @Override
+  public List<DelayedMessageRecord> readDelayed(
       QueueId queue,
       String tenant,
       long fromMicros,
@@ -155,18 +158,18 @@ public final class RecordImage {
     return until(untilMicros, DelayedMessageRecord::dueMicros, limit, from);
   }
 
-  /** See {@link dev.vez.domain.record.StateReader#readUniqueKey}. */
-  public Optional<UniqueKeyRecord> name(QueueId queue, String name) {
+  @Override
+  public Optional<UniqueKeyRecord> readUniqueKey(QueueId queue, String name) {
     return find(new OfUniqueKey(queue, name)).map(UniqueKeyRecord.class::cast);
   }
 
-  /** See {@link dev.vez.domain.record.StateReader#readLane}. */
-  public Optional<LaneRecord> lane(QueueId queue, String tenant, String lane) {
+  @Override
+  public Optional<LaneRecord> readLane(QueueId queue, String tenant, String lane) {
     return find(new RecordKey.OfLane(queue, tenant, lane)).map(LaneRecord.class::cast);
   }
 
-  /** See {@link dev.vez.domain.record.StateReader#readLaneRecords}. */
-  public List<StateRecord> laneRecords(RecordKey.OfLanes from, int limit) {
+  @Override
+  public List<StateRecord> readLaneRecords(RecordKey.OfLanes from, int limit) {
     var page = new ArrayList<StateRecord>();
     for (var record : of(from.type()).tailMap(from).values()) {
       if (page.size() == limit || !from.sharesRange(record.key())) {
@@ -177,8 +180,8 @@ public final class RecordImage {
     return page;
   }
 
-  /** See {@link dev.vez.domain.record.StateReader#readFlows}. */
-  public List<FlowRecord> flows(QueueId queue, @Nullable String afterTenant, int limit) {
+  @Override
+  public List<FlowRecord> readFlows(QueueId queue, @Nullable String afterTenant, int limit) {
     boolean isFromFirst = afterTenant == null;
     return of(RecordKey.Type.FLOW)
         .tailMap(new OfFlow(queue, afterTenant == null ? "" : afterTenant), isFromFirst)
@@ -190,13 +193,13 @@ public final class RecordImage {
         .toList();
   }
 
-  /** See {@link dev.vez.domain.record.StateReader#readIdempotencyKey}. */
-  public Optional<IdempotencyKeyRecord> idempotencyKey(QueueId queue, String idempotencyKey) {
+  @Override
+  public Optional<IdempotencyKeyRecord> readIdempotencyKey(QueueId queue, String idempotencyKey) {
     return find(new OfIdempotencyKey(queue, idempotencyKey)).map(IdempotencyKeyRecord.class::cast);
   }
 
-  /** See {@link dev.vez.domain.record.StateReader#readKeyChecks}. */
-  public List<IdempotencyKeyCheckRecord> keyChecks(
+  @Override
+  public List<IdempotencyKeyCheckRecord> readKeyChecks(
       QueueId queue, long fromMicros, long untilMicros, int limit) {
     List<IdempotencyKeyCheckRecord> from =
         of(RecordKey.Type.KEY_CHECK)
@@ -207,6 +210,16 @@ public final class RecordImage {
             .takeWhile(each -> each.used().queue().equals(queue))
             .toList();
     return until(untilMicros, each -> each.used().checkMicros(), limit, from);
+  }
+
+  @Override
+  public Optional<DeclaredSchedulesRecord> readDeclaredSchedules(QueueId queue) {
+    return find(new RecordKey.OfDeclaredSchedules(queue)).map(DeclaredSchedulesRecord.class::cast);
+  }
+
+  @Override
+  public void scan(RecordKey.Type type, Consumer<? super StateRecord> visitor) {
+    all(type).forEach(visitor);
   }
 
   private static <R> List<R> until(long micros, ToLongFunction<R> time, int limit, List<R> from) {

@@ -95,43 +95,46 @@ public abstract class StateStoreLaws {
     for (var queue : RandomRecords.QUEUES) {
       for (var key : RandomRecords.TENANTS) {
         assertThat(store.readIdempotencyKey(queue, "i" + key))
-            .isEqualTo(model.idempotencyKey(queue, "i" + key));
-        assertThat(store.readUniqueKey(queue, "n" + key)).isEqualTo(model.name(queue, "n" + key));
+            .isEqualTo(model.readIdempotencyKey(queue, "i" + key));
+        assertThat(store.readUniqueKey(queue, "n" + key))
+            .isEqualTo(model.readUniqueKey(queue, "n" + key));
         assertThat(store.readDeclaredSchedules(queue))
             .isEqualTo(model.find(new RecordKey.OfDeclaredSchedules(queue)));
         for (var lane : RandomRecords.LANES) {
-          assertThat(store.readLane(queue, key, lane)).isEqualTo(model.lane(queue, key, lane));
+          assertThat(store.readLane(queue, key, lane)).isEqualTo(model.readLane(queue, key, lane));
           for (var from :
               List.of(
                   new RecordKey.OfLane(queue, key, lane),
                   new RecordKey.OfLaneMessage(queue, key, lane, new MessagePosition(1, 1)),
                   new RecordKey.OfLaneTimer(queue, key, 1, lane))) {
-            assertThat(store.readLaneRecords(from, 2)).isEqualTo(model.laneRecords(from, 2));
+            assertThat(store.readLaneRecords(from, 2)).isEqualTo(model.readLaneRecords(from, 2));
           }
         }
         for (var from :
             List.of(MessagePosition.NONE, new MessagePosition(1, 1), new MessagePosition(2, 0))) {
           assertThat(store.readMessages(queue, key, from, 2))
-              .isEqualTo(model.messages(queue, key, from, 2));
+              .isEqualTo(model.readMessages(queue, key, from, 2));
         }
       }
       for (long from = 0; from < 4; from++) {
         for (long until = from; until < 4; until++) {
           assertThat(store.readKeyChecks(queue, from, until, 2))
-              .isEqualTo(model.keyChecks(queue, from, until, 2));
+              .isEqualTo(model.readKeyChecks(queue, from, until, 2));
           for (var position : List.of(MessagePosition.NONE, new MessagePosition(1, 1))) {
             for (var key : RandomRecords.TENANTS) {
               assertThat(store.readDelayed(queue, key, from, position, until, 2))
-                  .isEqualTo(model.delayed(queue, key, from, position, until, 2));
+                  .isEqualTo(model.readDelayed(queue, key, from, position, until, 2));
             }
           }
         }
       }
       for (var position : RandomRecords.PLACES) {
-        assertThat(store.readPayload(queue, position)).isEqualTo(model.payload(queue, position));
+        assertThat(store.readPayload(queue, position))
+            .isEqualTo(model.readPayload(queue, position));
         assertThat(store.hasPayload(queue, position))
-            .isEqualTo(model.payload(queue, position).isPresent());
-        assertThat(store.readFailures(queue, position)).isEqualTo(model.failures(queue, position));
+            .isEqualTo(model.readPayload(queue, position).isPresent());
+        assertThat(store.readFailures(queue, position))
+            .isEqualTo(model.readFailures(queue, position));
       }
     }
   }
