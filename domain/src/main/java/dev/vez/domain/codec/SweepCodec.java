@@ -131,14 +131,14 @@ final class SweepCodec {
   }
 
   /** Writes a cursor into one field. */
-  static void write(int field, MessageCursor cursor, FieldWriter out) {
+  private static void write(int field, MessageCursor cursor, FieldWriter out) {
     int start = out.begin(field);
     out.optional(1, cursor.tenant()).number(2, cursor.micros());
     out.position(3, cursor.position().index(), cursor.position().ordinal());
     out.text(6, cursor.lane()).end(start);
   }
 
-  static MessageCursor readCursor(int field, FieldReader in) {
+  private static MessageCursor readCursor(int field, FieldReader in) {
     return in.message(
         field,
         it ->
@@ -146,7 +146,7 @@ final class SweepCodec {
                 it.optional(1), it.number(2), it.position(3, MessagePosition::new), it.text(6)));
   }
 
-  static int numberOf(MessageState state) {
+  private static int numberOf(MessageState state) {
     return switch (state) {
       case PENDING -> 0;
       case LEASED -> 1;

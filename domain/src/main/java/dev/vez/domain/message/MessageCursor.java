@@ -8,8 +8,7 @@ import org.jspecify.annotations.Nullable;
  * ordered by tenant and position, leased ones by the deadline of the lease, and delayed ones by
  * tenant and the end of their delay.
  *
- * @param tenant key of the next message, null at the beginning, for leased messages, and for those
- *     that wait for their keys
+ * @param tenant tenant of the next message; null at the beginning and for leased messages
  * @param micros deadline of the next message's lease, or end of its delay; 0 if it is pending
  * @param position the next message has this position or lease ID, or a later one
  * @param lane lane of the next pending message; empty for the flow, which comes before its lanes

@@ -45,7 +45,6 @@ final class ScriptPreviewService {
    * @param executor may run scripts
    */
   ScriptPreviewService(QueueRuntime group, HookCompiler compiler, Executor executor) {
-
     this.catalogue = group.catalogue().queues();
     this.group = group;
     this.compiler = compiler;

@@ -80,7 +80,7 @@ class TenantsTest {
       Target target = Target.ofTenant(QUEUE, tenant);
       node.accepted(
           node.change(SettingsChange.override(target, Settings.of(Setting.PAUSED, true))));
-      // SetConfig would take these names for patterns, so ListConfig must not show them.
+      // Settings of tenants are not part of the runtime configuration.
       assertThat(node.accepted(node.services().config().listConfig(""))).isEmpty();
       node.crashAndRestart();
     }

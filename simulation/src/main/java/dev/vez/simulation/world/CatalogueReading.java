@@ -21,7 +21,6 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 
 /**
  * Derives from the log which changes of queues and limits must follow from its commands. Runs never
@@ -83,10 +82,6 @@ final class CatalogueReading {
       }
     }
     return isStored;
-  }
-
-  Optional<String> nameOf(QueueId id) {
-    return queues.keySet().stream().filter(name -> id.equals(queues.get(name))).findAny();
   }
 
   /** Returns the settings that are wrong after the entry that was read last. */
