@@ -18,7 +18,7 @@ import java.util.function.BiConsumer;
 import java.util.function.Function;
 
 /**
- * The ports of a node and its engines. The node closes the stores that it opens and the executors
+ * The ports of a node and its groups. The node closes the stores that it opens and the executors
  * that it creates. Everything else belongs to the caller.
  *
  * @param clock this node's clock
@@ -28,7 +28,7 @@ import java.util.function.Function;
  * @param random for message ids
  * @param stores opens the stores
  * @param freeSpace measures the free space of the disk that holds the stores
- * @param consensus opens the consensus groups; for a standalone node {@link
+ * @param consensus opens the replicated logs; for a standalone node {@link
  *     dev.vez.engine.standalone.StandaloneLog}
  * @param hooks creates a compiler whose scripts read the given configuration
  * @param cron parses the cron expressions of schedules

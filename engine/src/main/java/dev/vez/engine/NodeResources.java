@@ -14,13 +14,13 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the engines of a node share. The node closes these resources after it has stopped its
- * engines.
+ * What the {@link GroupServices} of a node share. The node closes these resources after it has
+ * stopped them.
  *
  * @param nodeId this node, 1 or greater
  * @param options with the memory budgets of the whole node
  * @param adminThread runs slow parts of admin calls
- * @param coordinator is created after the first engine
+ * @param coordinator is created after the services of the first group
  * @param problems returns the problems of all nodes; null if this node calls no others
  * @param onStatus called on a group thread when the status of its replica changes
  * @param onGroupsChanged called when the directory or a fence has changed

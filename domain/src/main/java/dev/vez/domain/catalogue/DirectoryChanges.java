@@ -91,13 +91,13 @@ final class DirectoryChanges {
     if (!stored.exists()) {
       return null;
     }
-    GroupOwnership owners = new GroupOwnership(record().groups());
-    if (!owners.of(settings.target()).isDefault()) {
+    GroupOwnership ownership = new GroupOwnership(record().groups());
+    if (!ownership.of(settings.target()).isDefault()) {
       return new ChangeSettings.WrongGroup();
     }
     String queue = GroupOwnership.baseName(settings.target().queue());
     if (!wantsOwnGroup || queue.isEmpty() || usedNames.hasQueue(queue)) {
-      return owners.foreignName(settings, GroupId.DEFAULT);
+      return ownership.foreignName(settings, GroupId.DEFAULT);
     }
     // An empty group would keep the operator from creating the group that the error recommends.
     NamedGroup planned =
@@ -111,10 +111,10 @@ final class DirectoryChanges {
   Outcome update(UpdateCapacity command) {
     groupsMax = command.groupsMax();
     followMembers();
-    ReplicaPlacementPolicy chooser = chooser(command.candidates());
+    ReplicaPlacementPolicy policy = policy(command.candidates());
     for (NamedGroup group : List.copyOf(groups.values())) {
-      if (chooser.canGrow(group.placement())) {
-        put(group.with(chooser.grow(group.placement(), entry.index())));
+      if (policy.canGrow(group.placement())) {
+        put(group.with(policy.grow(group.placement(), entry.index())));
       }
     }
     return write();
@@ -138,18 +138,18 @@ final class DirectoryChanges {
     if (groups.size() >= groupsMax) {
       return new TooManyGroups(groupsMax);
     }
-    ReplicaPlacementPolicy chooser = chooser(command.candidates());
+    ReplicaPlacementPolicy policy = policy(command.candidates());
     Invalid invalid = checkPatterns(command.name(), command.patterns());
     if (invalid == null) {
-      invalid = checkNewNodes(command.nodes(), chooser);
+      invalid = checkNewNodes(command.nodes(), policy);
     }
     if (invalid != null) {
       return invalid;
     }
     List<MemberRecord> founders =
         command.nodes().isEmpty()
-            ? chooser.founders()
-            : command.nodes().stream().map(node -> chooser.member(node).orElseThrow()).toList();
+            ? policy.founders()
+            : command.nodes().stream().map(node -> policy.member(node).orElseThrow()).toList();
     // A group on one node would accept messages without replicating them.
     if (founders.size() < Math.min(2, members.stream().filter(ClusterMembers::isVoter).count())) {
       return new Invalid(
@@ -215,13 +215,13 @@ final class DirectoryChanges {
       return new UnknownGroup(command.name());
     }
     Placement placement = group.placement();
-    ReplicaPlacementPolicy chooser = chooser(command.candidates());
+    ReplicaPlacementPolicy policy = policy(command.candidates());
     Invalid invalid =
         checkNewNodes(
             command.nodes().stream()
-                .filter(node -> placement.on(node) == null || chooser.member(node).isEmpty())
+                .filter(node -> placement.on(node) == null || policy.member(node).isEmpty())
                 .toList(),
-            chooser);
+            policy);
     if (invalid != null) {
       return invalid;
     }
@@ -229,15 +229,15 @@ final class DirectoryChanges {
     for (long node : command.nodes()) {
       Replica kept = placement.on(node);
       wanted.add(
-          kept == null ? Replica.on(chooser.member(node).orElseThrow(), entry.index()) : kept);
+          kept == null ? Replica.on(policy.member(node).orElseThrow(), entry.index()) : kept);
     }
     put(group.with(placement.withWanted(wanted, wanted.size(), entry.index())));
     return write();
   }
 
-  private static @Nullable Invalid checkNewNodes(List<Long> nodes, ReplicaPlacementPolicy chooser) {
+  private static @Nullable Invalid checkNewNodes(List<Long> nodes, ReplicaPlacementPolicy policy) {
     for (long node : nodes) {
-      String obstacle = chooser.obstacle(node);
+      String obstacle = policy.obstacle(node);
       if (obstacle != null) {
         return new Invalid("nodes", "node " + node + " " + obstacle);
       }
@@ -272,7 +272,7 @@ final class DirectoryChanges {
    * no nodes. When it becomes a cluster, its node founds them all.
    */
   void followMembers() {
-    ReplicaPlacementPolicy nodes = chooser(List.of());
+    ReplicaPlacementPolicy nodes = policy(List.of());
     for (NamedGroup group : List.copyOf(groups.values())) {
       Placement placement = group.placement();
       List<Replica> remaining =
@@ -290,7 +290,7 @@ final class DirectoryChanges {
     }
   }
 
-  private ReplicaPlacementPolicy chooser(List<Candidate> candidates) {
+  private ReplicaPlacementPolicy policy(List<Candidate> candidates) {
     return new ReplicaPlacementPolicy(groups.values(), members, candidates);
   }
 

@@ -38,7 +38,7 @@ final class Publisher {
 
   private final GroupState group;
   private final WaitingMessages waiting;
-  private final KeyedMessages publications;
+  private final KeyedMessages keyedMessages;
   private final Schedules schedules;
   private final IdempotencyKeys idempotencyKeys;
   private final BatchMembers members;
@@ -47,14 +47,14 @@ final class Publisher {
   Publisher(
       GroupState group,
       WaitingMessages waiting,
-      KeyedMessages publications,
+      KeyedMessages keyedMessages,
       Schedules schedules,
       IdempotencyKeys idempotencyKeys,
       BatchMembers members,
       UniqueKeyClaims claims) {
     this.group = group;
     this.waiting = waiting;
-    this.publications = publications;
+    this.keyedMessages = keyedMessages;
     this.schedules = schedules;
     this.idempotencyKeys = idempotencyKeys;
     this.members = members;
@@ -156,7 +156,7 @@ final class Publisher {
   CloseBatch.Outcome close(CloseBatch command) {
     BatchRef batch = command.batch();
     if (command.isCancelled()) {
-      publications.cancelBatch(batch);
+      keyedMessages.cancelBatch(batch);
       return new CloseBatch.Closed();
     }
     MessageQueue queue = group.queue(batch.queue());
@@ -193,7 +193,7 @@ final class Publisher {
     // The runs of schedules can exceed the limit, which must not block a deployment.
     return full == null
             || ((backlog <= max || message.publication() instanceof Publication.Schedule)
-                && publications.isWaiting(queue, message.publication().uniqueKey(), tenant))
+                && keyedMessages.isWaiting(queue, message.publication().uniqueKey(), tenant))
         ? null
         : full;
   }
@@ -252,8 +252,8 @@ final class Publisher {
         flow.turns.setWeight(info.weight());
         waiting.put(flow, Place.PENDING, position, info);
       }
-      case Publication.Message options -> publications.publish(flow, info, options);
-      case Publication.FollowUp followUp -> publications.publish(flow, info, followUp);
+      case Publication.Message options -> keyedMessages.publish(flow, info, options);
+      case Publication.FollowUp followUp -> keyedMessages.publish(flow, info, followUp);
       case Publication.Schedule schedule -> schedules.publish(flow, info, schedule);
     }
     if (!message.idempotencyKey().isEmpty()) {

@@ -133,7 +133,7 @@ public class QueueStateMachine implements StateMachine {
     promoteReady();
     isWorkLeft |= parts.roundRobin.dispatch();
     isWorkLeft |= promoteReady();
-    isWorkLeft |= group.erasing.current() != null;
+    isWorkLeft |= group.activeErasure.current() != null;
     return commit(outcomes, isWorkLeft);
   }
 
@@ -182,7 +182,7 @@ public class QueueStateMachine implements StateMachine {
   private boolean scanStore(EntryContext.Start start) {
     parts.deadLetters.resetLimit();
     boolean isWorkLeft = parts.sweeps.step(start);
-    parts.erasures.step(start);
+    parts.eraser.step(start);
     parts.deadLetters.resetLimit(); // Redrives must not use up the budget for new dead letters.
     isWorkLeft |= parts.delayedMessages.wakeFlows(start);
     isWorkLeft |= parts.idempotencyKeys.check(start);
@@ -262,7 +262,7 @@ public class QueueStateMachine implements StateMachine {
   }
 
   private EraseTenant.Outcome startErasure(EraseTenant command) {
-    EraseTenant.Outcome outcome = parts.erasures.start(command);
+    EraseTenant.Outcome outcome = parts.eraser.start(command);
     if (outcome instanceof EraseTenant.Started) {
       parts.catalogueIndex = group.entry.index();
       var _ = parts.catalogue.run(command, group.logTimeMicros());
@@ -303,7 +303,7 @@ public class QueueStateMachine implements StateMachine {
       case StartSweep c -> startSweep(c);
       case PauseDeliveries c -> parts.lanes.pause(c);
       case PauseRedrive c -> parts.sweeps.pause(c);
-      case CancelMessages c -> parts.publications.cancel(c);
+      case CancelMessages c -> parts.keyedMessages.cancel(c);
       case ChangeMessage c -> parts.messageChanges.apply(c);
       case ChangeBatch c -> parts.batchChanges.apply(c);
       case ChangeSchedule c -> parts.schedules.change(c);

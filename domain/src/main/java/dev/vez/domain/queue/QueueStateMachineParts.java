@@ -58,7 +58,7 @@ final class QueueStateMachineParts {
   final WaitingMessages waiting;
   final DeadLetters deadLetters;
   final DelayedMessages delayedMessages;
-  final KeyedMessages publications;
+  final KeyedMessages keyedMessages;
   final Schedules schedules;
   final JobStatusReader jobStatuses;
   final FailedDeliveries failedDeliveries;
@@ -74,7 +74,7 @@ final class QueueStateMachineParts {
   final BatchChanges batchChanges;
   final MessageChanges messageChanges;
   final ScheduleDeclarations scheduleDeclarations;
-  final TenantEraser erasures;
+  final TenantEraser eraser;
   final Catalogue catalogue;
 
   /** See {@link QueueQueries#catalogueIndex}. Not part of the state. */
@@ -100,9 +100,9 @@ final class QueueStateMachineParts {
     UniqueKeyClaims claims = new UniqueKeyClaims(group, uniqueKeys, waiting, batchMembers);
     deadLetters = new DeadLetters(group, waiting, endedMessages, claims);
     followUps = new FollowUps(group, uniqueKeys, batchMembers, waiting, deadLetters, endedMessages);
-    publications =
+    keyedMessages =
         new KeyedMessages(group, waiting, uniqueKeys, endedMessages, leases, batchMembers, claims);
-    schedules = new Schedules(group, waiting, uniqueKeys, endedMessages, publications);
+    schedules = new Schedules(group, waiting, uniqueKeys, endedMessages, keyedMessages);
     jobStatuses = new JobStatusReader(group, uniqueKeys, waiting);
     delayedMessages =
         new DelayedMessages(
@@ -117,7 +117,7 @@ final class QueueStateMachineParts {
     idempotencyKeys = new IdempotencyKeys(group);
     publisher =
         new Publisher(
-            group, waiting, publications, schedules, idempotencyKeys, batchMembers, claims);
+            group, waiting, keyedMessages, schedules, idempotencyKeys, batchMembers, claims);
     publishingAcks = new PublishingAcks(group, settlements, publisher, batchMembers, claims);
     consumers = new ConsumerRegistry(group, settlements);
     roundRobin =
@@ -125,11 +125,11 @@ final class QueueStateMachineParts {
     messageBrowser = new MessageBrowser(group);
     sweeps = new Sweeps(group, messageBrowser, waiting, deadLetters, leases, settlements);
     batchChanges =
-        new BatchChanges(group, waiting, claims, batchMembers, followUps, publications, results);
+        new BatchChanges(group, waiting, claims, batchMembers, followUps, keyedMessages, results);
     messageChanges =
-        new MessageChanges(group, waiting, deadLetters, claims, publications, batchChanges);
+        new MessageChanges(group, waiting, deadLetters, claims, keyedMessages, batchChanges);
     scheduleDeclarations = new ScheduleDeclarations(group, publisher, schedules, claims);
-    erasures = new TenantEraser(this);
+    eraser = new TenantEraser(this);
     catalogue =
         new Catalogue(
             group.entry, group.changes, group::rest, group.queueNames, group, this::apply);

@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  * Erases a tenant (right to be forgotten): a sweep over all queues, whose cursor is in the record
  * of the group. It reads every flow, because a script may have put the tenant's messages into any.
  *
- * <p>{@link GroupState#erasing} also stops deliveries, so within a queue, messages only move
+ * <p>{@link GroupState#activeErasure} also stops deliveries, so within a queue, messages only move
  * towards the parts that a pass visits later. Dead letters, redrives and acks can still move them
  * to a queue that the pass has left, so passes repeat until a later one than the first finds
  * nothing.
@@ -63,12 +63,12 @@ final class TenantEraser {
   }
 
   EraseTenant.Outcome start(EraseTenant command) {
-    ErasureProgress erasure = group.erasing.current();
+    ErasureProgress erasure = group.activeErasure.current();
     if (erasure == null) {
       erasure =
           new ErasureProgress(
               command.tenant(), group.entry.nextSweepId(), 1, false, 0, startOf(QueueId.NONE));
-      group.erasing.set(erasure);
+      group.activeErasure.set(erasure);
     }
     return erasure.tenant().equals(command.tenant())
         ? new EraseTenant.Started(erasure.id())
@@ -78,8 +78,8 @@ final class TenantEraser {
   /** Continues the erasure in progress, if any. Runs after the other sweeps of the entry. */
   void step(EntryContext.Start start) {
     rowsLeft = group.settings().movesPerEntryMax();
-    group.erasing.resetReadBytes();
-    while (group.erasing.current() != null && rowsLeft > 0) {
+    group.activeErasure.resetReadBytes();
+    while (group.activeErasure.current() != null && rowsLeft > 0) {
       ErasureProgress.At at = erasure().at();
       MessageQueue queue = group.queue(at.queue());
       MessageCursor next = queue == null ? null : erase(queue, at);
@@ -107,11 +107,11 @@ final class TenantEraser {
         !done.hasFound()
             && group.queues().stream().allMatch(queue -> queue.flow(done.tenant()) == null);
     if (done.pass() == PASSES_MAX || (done.pass() > 1 && isClean)) {
-      group.erasing.finish();
+      group.activeErasure.finish();
       group.entry.effect(new TenantErased(done.id(), done.tenant(), done.messages(), isClean));
     } else {
       ErasureProgress.At first = startOf(QueueId.NONE);
-      group.erasing.set(
+      group.activeErasure.set(
           new ErasureProgress(
               done.tenant(), done.id(), done.pass() + 1, false, done.messages(), first));
     }
@@ -133,10 +133,10 @@ final class TenantEraser {
     MessagePage page = browser.read(queue, state, null, at.next(), at.sinceIndex() + 1, rowsLeft);
     rowsLeft -= page.messages().size();
     for (MessageView view : page.messages()) {
-      if (group.erasing.readBytes() >= READ_BYTES_MAX) {
+      if (group.activeErasure.readBytes() >= READ_BYTES_MAX) {
         return view.cursor();
       }
-      if (group.erasing.owns(queue, view.tenant(), view.message(), view.kind())) {
+      if (group.activeErasure.owns(queue, view.tenant(), view.message(), view.kind())) {
         erase(queue, view);
       }
     }
@@ -157,7 +157,7 @@ final class TenantEraser {
     if (view.kind() == RowKind.SCHEDULE) {
       parts.scheduleDeclarations.forget(queue, view.message().traits().uniqueKey()::equals);
     }
-    group.erasing.found(1);
+    group.activeErasure.found(1);
   }
 
   /** Removes what keeps idle lanes, flows and shared limits alive: pauses, used tokens and debt. */
@@ -168,7 +168,7 @@ final class TenantEraser {
     if (flow == null) {
       return null;
     }
-    group.erasing.found(0);
+    group.activeErasure.found(0);
     int max = rowsLeft;
     List<LaneRecord> lanes = group.reader.readLanes(flow.queue.id, flow.tenant, fromLane, max + 1);
     rowsLeft -= lanes.size();
@@ -188,7 +188,7 @@ final class TenantEraser {
         parts.idempotencyKeys.erase(queue, tenant, fromMicros, rowsLeft);
     rowsLeft -= erased.rowsRead();
     if (erased.hasFound()) {
-      group.erasing.found(0);
+      group.activeErasure.found(0);
     }
     return erased.nextMicros() == Long.MAX_VALUE
         ? null
@@ -200,10 +200,10 @@ final class TenantEraser {
   }
 
   private void moveTo(ErasureProgress.At at) {
-    group.erasing.set(erasure().movedTo(at));
+    group.activeErasure.set(erasure().movedTo(at));
   }
 
   private ErasureProgress erasure() {
-    return Objects.requireNonNull(group.erasing.current());
+    return Objects.requireNonNull(group.activeErasure.current());
   }
 }

@@ -29,16 +29,18 @@ import org.jspecify.annotations.Nullable;
 final class DeadlineEffectRunner {
 
   private final Consumer<InternalCommand> proposer;
-  private final HookEffectHandler judge;
+  private final HookEffectHandler hookEffects;
   private final LeaseHolders leaseHolders;
 
   /**
    * @param proposer proposes a command until it is applied
    */
   DeadlineEffectRunner(
-      Consumer<InternalCommand> proposer, HookEffectHandler judge, LeaseHolders leaseHolders) {
+      Consumer<InternalCommand> proposer,
+      HookEffectHandler hookEffects,
+      LeaseHolders leaseHolders) {
     this.proposer = proposer;
-    this.judge = judge;
+    this.hookEffects = hookEffects;
     this.leaseHolders = leaseHolders;
   }
 
@@ -59,13 +61,13 @@ final class DeadlineEffectRunner {
           decisions.computeIfAbsent(decision, _ -> new ArrayList<>()).add(overdue.message());
         }
       } else if (effect instanceof VerdictNeeded failure) {
-        scripts.add(() -> judge.judge(failure));
+        scripts.add(() -> hookEffects.judge(failure));
       } else if (effect instanceof ScheduleDue due) {
         schedules.add(due);
       }
     }
     if (!schedules.isEmpty()) {
-      scripts.add(() -> judge.runSchedules(schedules));
+      scripts.add(() -> hookEffects.runSchedules(schedules));
     }
     return decisions.isEmpty() && scripts.isEmpty()
         ? null
@@ -109,7 +111,7 @@ final class DeadlineEffectRunner {
     FailedAttempt.Kind failure = decision.failure();
     Command command;
     if (failure != null) {
-      command = new FailLeases(queue, messages, failure, judge.hasScript(queue));
+      command = new FailLeases(queue, messages, failure, hookEffects.hasScript(queue));
     } else if (decision.keepMillis() > 0) {
       command = new KeepLeases(queue, messages, decision.keepMillis(), /* isDisconnected= */ false);
     } else {

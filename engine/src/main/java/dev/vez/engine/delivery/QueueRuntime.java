@@ -403,7 +403,7 @@ public final class QueueRuntime {
     final LeaseHolders leaseHolders;
     final Activity activity;
     final ReturnedMessages returnedMessages = new ReturnedMessages();
-    final DeadlineEffectRunner failureEffects;
+    final DeadlineEffectRunner deadlineEffects;
     final StoredMessageReader messages;
     final DeliveryEffectRunner deliveries;
     private final QueueStateMachine machine;
@@ -428,7 +428,7 @@ public final class QueueRuntime {
               deliveries::resume,
               returnedMessages);
       leaseHolders = new LeaseHolders(consumers, logClock.nowMicros());
-      failureEffects = new DeadlineEffectRunner(replica::propose, hookEffects.get(), leaseHolders);
+      deadlineEffects = new DeadlineEffectRunner(replica::propose, hookEffects.get(), leaseHolders);
     }
 
     Optional<Bytes> readPayload(QueueId queue, MessageMetadata message, LeaseId lease) {
@@ -607,7 +607,7 @@ public final class QueueRuntime {
       if (asked.queries().catalogueIndex() == entry.index()) {
         current.activity.forgetDeleted(applied.mutations());
       }
-      Runnable failures = current.failureEffects.of(applied.effects(), asked.logTimeMicros());
+      Runnable failures = current.deadlineEffects.of(applied.effects(), asked.logTimeMicros());
       payloadCache.add(entry.index(), applied.mutations());
       EntryDeliveries deliveries =
           EntryDeliveries.of(applied.effects(), current.consumers, payloadCache);

@@ -19,7 +19,7 @@ import java.util.function.IntConsumer;
  * @param timers this node's timers
  * @param executors creates the group's threads
  * @param stores opens its store
- * @param consensus opens its consensus group
+ * @param consensus opens its replicated log
  * @param telemetry receives the duration of commits
  */
 public record GroupPorts(

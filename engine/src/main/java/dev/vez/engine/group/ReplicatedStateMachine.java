@@ -82,7 +82,7 @@ public final class ReplicatedStateMachine<M extends StateMachine> {
 
   private volatile @Nullable ReplicatedLog consensus;
 
-  /** Completes when the consensus group knows its members. */
+  /** Completes when the log knows its members. */
   private final CompletableFuture<Void> open = new CompletableFuture<>();
 
   /** The term in which this node waits to lead, or 0. Only written on the group thread. */
@@ -168,8 +168,7 @@ public final class ReplicatedStateMachine<M extends StateMachine> {
   }
 
   /**
-   * Consensus group of this replica, null until it is open. For membership and leadership, not for
-   * proposals.
+   * Log of this replica, null until it is open. For membership and leadership, not for proposals.
    */
   public @Nullable ReplicatedLog consensus() {
     return open.isDone() ? consensus : null;
@@ -190,9 +189,7 @@ public final class ReplicatedStateMachine<M extends StateMachine> {
     return Optional.ofNullable(consensus).flatMap(ReplicatedLog::snapshotCopy);
   }
 
-  /**
-   * Opens the store, recovers the state, and joins the consensus group. Must be called only once.
-   */
+  /** Opens the store, recovers the state, and starts the log. Must be called only once. */
   public void start() {
     statusListener.changed(new GroupStatus.Starting());
     nodeClock.start(); // Before recovery, which can take long.
@@ -735,7 +732,7 @@ public final class ReplicatedStateMachine<M extends StateMachine> {
     stopped.complete(null);
   }
 
-  /** Passes the events of the consensus group to the group thread. */
+  /** Passes the events of the log to the group thread. */
   private final class Listener implements InProcessConsensusListener {
 
     @Override

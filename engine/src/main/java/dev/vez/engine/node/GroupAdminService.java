@@ -179,10 +179,10 @@ record GroupAdminService(NamedGroups groups, GroupStatusReader statuses, int gro
   private CompletionStage<Result<List<Candidate>>> updateCapacity(
       int smallest, List<Candidate> candidates) {
     DirectoryRecord directory = groups.directory();
-    ReplicaPlacementPolicy chooser =
+    ReplicaPlacementPolicy policy =
         new ReplicaPlacementPolicy(directory.groups(), groups.members().all(), candidates);
     return smallest == directory.groupsMax()
-            && directory.groups().stream().map(NamedGroup::placement).noneMatch(chooser::canGrow)
+            && directory.groups().stream().map(NamedGroup::placement).noneMatch(policy::canGrow)
         ? CompletableFuture.completedFuture(Result.accepted(candidates))
         : commit(new GroupCommand.UpdateCapacity(smallest, candidates))
             .thenApply(result -> result.map(_ -> candidates));

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Commits the nodes' own commands for groups, at whichever node leads the log.
  *
- * @param groupServices returns this node's engine of a group, or null
+ * @param groupServices returns this node's services of a group, or null
  * @param peers null on a standalone node
  */
 record GroupCommands(

@@ -144,7 +144,7 @@ final class NamedGroups {
     return cluster != null;
   }
 
-  /** Returns this node's engine of any group, or null. */
+  /** Returns this node's services of any group, or null. */
   @Nullable GroupServices services(int group) {
     if (group == GroupId.DEFAULT.number()) {
       return ofDefault;
@@ -153,7 +153,7 @@ final class NamedGroups {
     return replica == null ? null : replica.services();
   }
 
-  /** Returns this node's engines, that of {@code default} first. */
+  /** Returns the services of this node's groups, those of {@code default} first. */
   List<GroupServices> groupServices() {
     return Stream.concat(
             Stream.of(ofDefault), replicas.all().stream().map(NamedGroupSupervisor::services))

@@ -234,17 +234,17 @@ public final class Node {
     return null;
   }
 
-  /** The engine of the group {@code default}. */
+  /** The services of the group {@code default}. */
   public GroupServices defaultServices() {
     return ofDefault;
   }
 
-  /** The engine of a group; empty if this node has no replica of it. */
+  /** The services of a group; empty if this node has no replica of it. */
   public Optional<GroupServices> services(GroupId group) {
     return Optional.ofNullable(groups.services(group.number()));
   }
 
-  /** All engines, that of {@code default} first. */
+  /** The services of all groups, those of {@code default} first. */
   public List<GroupServices> groupServices() {
     return groups.groupServices();
   }
@@ -442,7 +442,7 @@ public final class Node {
     groups.wake();
   }
 
-  /** Wraps each engine in permission checks. */
+  /** Wraps the services of each group in permission checks. */
   private final class CheckedEngines {
 
     private final CheckedUseCases.Shared shared;

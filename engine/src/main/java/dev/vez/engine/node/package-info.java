@@ -1,6 +1,6 @@
 /**
- * What exists once in a process. {@link dev.vez.engine.node.Node} has an engine for the Raft group
- * {@code default}, and one for each named group that the directory places on it (multi-Raft). No
+ * What exists once in a process. {@link dev.vez.engine.node.Node} has services for the Raft group
+ * {@code default}, and for each named group that the directory places on it (multi-Raft). No
  * command changes two logs: nodes follow the directory ({@code ReplicaHost}), leaders follow it
  * with their fences ({@code NamedGroupSupervisor}), and reports tell all nodes the result ({@code
  * NamedGroups}).

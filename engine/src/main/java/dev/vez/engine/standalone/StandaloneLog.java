@@ -14,9 +14,9 @@ import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The consensus group of a standalone broker, that is, of a single node. It has no log: the store
- * is the log. {@link #propose} passes a proposal to the listener on the caller's thread, under the
- * next log index.
+ * The log of a standalone broker, that is, of a single node. It keeps no entries: the store is the
+ * log. {@link #propose} passes a proposal to the listener on the caller's thread, under the next
+ * log index.
  *
  * <p>A crash may lose entries whose store write was not synced. Their indexes are then used again,
  * and so is the term if its first entry was among them. None of these entries was ever acknowledged

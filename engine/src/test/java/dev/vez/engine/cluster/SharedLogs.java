@@ -21,9 +21,9 @@ import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Consensus groups whose logs all nodes share in memory. A proposal of the leader is committed at
- * once and passed to every open replica. Leaders change only through the test or a leadership
- * transfer. The first member of a new group is its first leader.
+ * Replicated logs that all nodes share in memory. A proposal of the leader is committed at once and
+ * passed to every open replica. Leaders change only through the test or a leadership transfer. The
+ * first member of a new group is its first leader.
  */
 final class SharedLogs {
 

@@ -15,7 +15,7 @@ import java.util.List;
 import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.Test;
 
-/** The standalone consensus group fulfils the contract, and may omit the bytes of proposals. */
+/** The standalone log fulfils the contract, and may omit the bytes of proposals. */
 class StandaloneLogTest extends ReplicatedLogContract {
 
   private static final AppliedPosition APPLIED = new AppliedPosition(5, 2);

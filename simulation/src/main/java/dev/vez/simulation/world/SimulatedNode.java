@@ -155,7 +155,7 @@ public final class SimulatedNode {
     return current().broker();
   }
 
-  /** Returns the engine of a group; empty if the node is down or has no replica. */
+  /** Returns the services of a group; empty if the node is down or has no replica. */
   public Optional<GroupServices> services(GroupId group) {
     return life == null ? Optional.empty() : life.broker().services(group);
   }

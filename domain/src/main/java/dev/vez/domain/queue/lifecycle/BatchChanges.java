@@ -18,7 +18,7 @@ public final class BatchChanges {
   private final UniqueKeyClaims claims;
   private final BatchMembers members;
   private final FollowUps followUps;
-  private final KeyedMessages publications;
+  private final KeyedMessages keyedMessages;
   private final JobResults results;
 
   public BatchChanges(
@@ -27,14 +27,14 @@ public final class BatchChanges {
       UniqueKeyClaims claims,
       BatchMembers members,
       FollowUps followUps,
-      KeyedMessages publications,
+      KeyedMessages keyedMessages,
       JobResults results) {
     this.group = group;
     this.waiting = waiting;
     this.claims = claims;
     this.members = members;
     this.followUps = followUps;
-    this.publications = publications;
+    this.keyedMessages = keyedMessages;
     this.results = results;
   }
 
@@ -65,7 +65,7 @@ public final class BatchChanges {
         waiting.remove(row);
         followUps.release(row, batch);
       }
-      case CANCEL -> publications.cancelBatch(ref);
+      case CANCEL -> keyedMessages.cancelBatch(ref);
       case DELETE -> {
         members.close(ref, /* isCancelled= */ true);
         delete(row);

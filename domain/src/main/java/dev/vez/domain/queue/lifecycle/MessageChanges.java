@@ -19,7 +19,7 @@ public final class MessageChanges {
   private final WaitingMessages waiting;
   private final DeadLetters deadLetters;
   private final UniqueKeyClaims claims;
-  private final KeyedMessages publications;
+  private final KeyedMessages keyedMessages;
   private final BatchChanges batches;
 
   public MessageChanges(
@@ -27,13 +27,13 @@ public final class MessageChanges {
       WaitingMessages waiting,
       DeadLetters deadLetters,
       UniqueKeyClaims claims,
-      KeyedMessages publications,
+      KeyedMessages keyedMessages,
       BatchChanges batches) {
     this.group = group;
     this.waiting = waiting;
     this.deadLetters = deadLetters;
     this.claims = claims;
-    this.publications = publications;
+    this.keyedMessages = keyedMessages;
     this.batches = batches;
   }
 
@@ -81,7 +81,7 @@ public final class MessageChanges {
     switch (found.place().kind()) {
       case FOLLOW_UP -> batches.delete(found);
       case SCHEDULE ->
-          publications.cancel(found.flow().queue, found.message().traits().uniqueKey());
+          keyedMessages.cancel(found.flow().queue, found.message().traits().uniqueKey());
       case MESSAGE, DEAD_LETTER, RESULT -> waiting.end(found, Ending.CANCELLED);
     }
     return new ChangeMessage.Changed();

@@ -40,19 +40,19 @@ public final class Schedules {
   private final WaitingMessages waiting;
   private final UniqueKeyIndex uniqueKeys;
   private final EndedMessages ended;
-  private final KeyedMessages publications;
+  private final KeyedMessages keyedMessages;
 
   public Schedules(
       GroupState group,
       WaitingMessages waiting,
       UniqueKeyIndex uniqueKeys,
       EndedMessages ended,
-      KeyedMessages publications) {
+      KeyedMessages keyedMessages) {
     this.group = group;
     this.waiting = waiting;
     this.uniqueKeys = uniqueKeys;
     this.ended = ended;
-    this.publications = publications;
+    this.keyedMessages = keyedMessages;
   }
 
   /**
@@ -83,10 +83,10 @@ public final class Schedules {
         schedule = afterLastRun(schedule);
       }
       if (!isUnchanged(flow.queue, publication, message.payloadHash())) {
-        publications.cancelRetryingRun(flow.queue, publication.uniqueKey());
+        keyedMessages.cancelRetryingRun(flow.queue, publication.uniqueKey());
       }
     }
-    publications.replace(flow.queue, publication.uniqueKey());
+    keyedMessages.replace(flow.queue, publication.uniqueKey());
     MessageTraits traits = new MessageTraits(publication.uniqueKey(), 0, 0);
     put(flow, message.published(), message.with(traits, message.publishedAtMillis()), schedule);
   }
@@ -122,7 +122,7 @@ public final class Schedules {
   /** Cancels the schedule with a key. Returns false if there is none. */
   public boolean cancel(MessageQueue queue, String uniqueKey) {
     return find(queue, uniqueKey) != null
-        && publications.cancel(queue, uniqueKey) == CancelMessages.Result.CANCELLED;
+        && keyedMessages.cancel(queue, uniqueKey) == CancelMessages.Result.CANCELLED;
   }
 
   /** Runs a schedule now, pauses it or resumes it. */
@@ -145,7 +145,7 @@ public final class Schedules {
   }
 
   private ChangeMessage.Outcome runNow(WaitingMessage row, String key, Schedule schedule) {
-    publications.cancelRetryingRun(row.flow().queue, key);
+    keyedMessages.cancelRetryingRun(row.flow().queue, key);
     if (isRunning(row.flow().queue, key)) {
       return new ChangeMessage.NotApplicable();
     }
@@ -282,7 +282,7 @@ public final class Schedules {
     group.changes.putPayload(
         queue.sum, new PayloadRecord(queue.id, position, payload), schedule.payloadHash());
     var options = (Publication.Message) run.publication(); // A run is always an ordinary message.
-    publications.publish(
+    keyedMessages.publish(
         flow,
         run.metadata().publishedAt(position, schedule.payloadHash()),
         new Publication.Message(

@@ -189,7 +189,7 @@ public final class WaitingMessages {
    */
   public boolean dropFirst(Flow flow, boolean isInTurn) {
     if (isFirstErased(flow)) {
-      group.erasing.found(1);
+      group.activeErasure.found(1);
       return dropFirst(flow, isInTurn, Ending.ERASED);
     }
     Sweep cancellation = backlog.cancellationOfFirst(flow);
@@ -209,9 +209,9 @@ public final class WaitingMessages {
   }
 
   private boolean isFirstErased(Flow flow) {
-    return group.erasing.concerns(flow)
+    return group.activeErasure.concerns(flow)
         && flow.pending() > 0
-        && group.erasing.owns(
+        && group.activeErasure.owns(
             flow.queue,
             flow.tenant,
             backlog.peekFirst(flow).toRecord(flow).message(),

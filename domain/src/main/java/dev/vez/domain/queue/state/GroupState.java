@@ -62,7 +62,7 @@ public final class GroupState implements GroupRules {
   private @Nullable GroupSettings settings;
   private QueueId turn = QueueId.NONE;
 
-  public final ActiveErasure erasing = new ActiveErasure(this);
+  public final ActiveErasure activeErasure = new ActiveErasure(this);
   public final QueueQuotas quotas = new QueueQuotas(this);
   public final PendingVerdicts pendingVerdicts = new PendingVerdicts(this);
 
@@ -281,8 +281,8 @@ public final class GroupState implements GroupRules {
     clockOffsetMillis = record.clockOffsetMillis();
     settings = record.settings();
     turn = record.turn();
-    erasing.set(record.erasure());
-    erasing.endIndex = record.erasedIndex();
+    activeErasure.set(record.erasure());
+    activeErasure.endIndex = record.erasedIndex();
     written = record;
   }
 
@@ -347,8 +347,8 @@ public final class GroupState implements GroupRules {
             settings(),
             turn,
             clockOffsetMillis,
-            erasing.current(),
-            erasing.endIndex);
+            activeErasure.current(),
+            activeErasure.endIndex);
     if (!record.equals(written)) {
       Digest earlier = written == null ? Digest.ZERO : changes.hashOf(written);
       changes.replace(rest, earlier, record);
