@@ -101,6 +101,12 @@ public final class GroupFixture {
     return fixture;
   }
 
+  /** Lets log time pass, and applies an entry without other commands. */
+  public void tickAfter(long micros) {
+    advance(micros);
+    apply(new Tick());
+  }
+
   public ApplyResult apply(Command... commands) {
     return applyAll(Arrays.asList(commands));
   }

@@ -230,8 +230,7 @@ class IdempotencyKeysTest {
         .isEqualTo(new PublishMessages.Published());
     group.attach(other, 1);
     group.apply(ack(group.takeDelivered().getFirst()));
-    group.advance(2 * WINDOW);
-    group.apply(new Tick());
+    group.tickAfter(2 * WINDOW);
     assertThat(group.store.all(IdempotencyKeyRecord.class)).isEmpty();
   }
 
@@ -280,8 +279,7 @@ class IdempotencyKeysTest {
     assertThat(group.outcome(attempt(plain(1))))
         .isEqualTo(judged(new RetriedRequest(first.getFirst().id())));
 
-    group.advance(SECOND);
-    group.apply(new Tick());
+    group.tickAfter(SECOND);
 
     assertThat(group.store.all(IdempotencyKeyRecord.class)).isEmpty();
     assertThat(group.store.all(IdempotencyKeyCheckRecord.class)).isEmpty();

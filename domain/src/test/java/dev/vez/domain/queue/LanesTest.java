@@ -16,7 +16,6 @@ import dev.vez.domain.command.PauseDeliveries;
 import dev.vez.domain.command.PublishMessages;
 import dev.vez.domain.command.ReleaseLeases;
 import dev.vez.domain.command.StartSweep;
-import dev.vez.domain.command.Tick;
 import dev.vez.domain.config.GroupSettings;
 import dev.vez.domain.config.Setting;
 import dev.vez.domain.effect.Deliver;
@@ -120,7 +119,7 @@ class LanesTest {
     assertThat(status("a").reason()).isEqualTo(WaitReason.LANE_PAUSED);
     assertThat(status("a").waitMicros()).isEqualTo(5 * SECOND);
 
-    tick(5 * SECOND);
+    group.tickAfter(5 * SECOND);
     assertThat(delivered()).containsExactly("a1");
   }
 
@@ -154,7 +153,7 @@ class LanesTest {
     assertThat(peek(DEAD_LETTERS, "b")).isEmpty();
 
     group.apply(new StartSweep(DEAD_LETTERS, new SweepTask.Redrive(QUEUE, 0, null, null, 0)));
-    tick(1);
+    group.tickAfter(1);
     assertThat(delivered()).isEmpty();
     group.apply(ack(third));
     assertThat(delivered()).containsExactly("a1");
@@ -181,9 +180,9 @@ class LanesTest {
         .extracting(TenantStatus::sinceMillis)
         .containsExactly(refused.message().publishedAtMillis());
 
-    tick(600 * SECOND - 1);
+    group.tickAfter(600 * SECOND - 1);
     assertThat(delivered()).isEmpty();
-    tick(1);
+    group.tickAfter(1);
     assertThat(delivered()).containsExactly("a1", "a2", "a3");
   }
 
@@ -216,7 +215,7 @@ class LanesTest {
     assertThat(blockedLanes()).extracting(TenantStatus::sinceMillis).containsExactly(200L);
 
     group.apply(new StartSweep(QUEUE, new SweepTask.Purge(ACME, Long.MAX_VALUE, false, "a")));
-    IntStream.range(0, 3).forEach(_ -> tick(1));
+    IntStream.range(0, 3).forEach(_ -> group.tickAfter(1));
     assertThat(blockedLanes()).isEmpty();
   }
 
@@ -298,12 +297,12 @@ class LanesTest {
 
     publish("a2");
     assertThat(status("a").reason()).isEqualTo(WaitReason.LANE_RATE);
-    tick(2 * SECOND - 1);
+    group.tickAfter(2 * SECOND - 1);
     assertThat(delivered()).isEmpty();
-    tick(1);
+    group.tickAfter(1);
     group.apply(ack(only()));
 
-    tick(2 * SECOND);
+    group.tickAfter(2 * SECOND);
     assertThat(group.store.all(LaneRecord.class)).isEmpty();
     assertThat(group.store.all(LaneTimerRecord.class)).isEmpty();
     assertThat(group.store.all(FlowRecord.class)).isEmpty();
@@ -336,7 +335,7 @@ class LanesTest {
 
     group.apply(new CancelMessages(QUEUE, List.of("first")));
     assertThat(labelsOfFlow()).containsExactly("a2");
-    tick(SECOND);
+    group.tickAfter(SECOND);
 
     assertThat(labelsOfFlow()).containsExactly("a3");
   }
@@ -410,7 +409,7 @@ class LanesTest {
 
     group.apply(new StartSweep(QUEUE, new SweepTask.Purge(ACME, Long.MAX_VALUE, false, "a")));
     publish("a7");
-    IntStream.range(0, 10).forEach(_ -> tick(1));
+    IntStream.range(0, 10).forEach(_ -> group.tickAfter(1));
 
     assertThat(labelsOfFlow()).containsExactly("-1", "b1", "a7");
     assertThat(group.counts().pending()).isEqualTo(3);
@@ -425,7 +424,7 @@ class LanesTest {
 
     group.apply(new StartSweep(QUEUE, SweepTask.Purge.cancelling(ACME)), publishTo(message("a6")));
     group.attach(100);
-    IntStream.range(0, 10).forEach(_ -> tick(1));
+    IntStream.range(0, 10).forEach(_ -> group.tickAfter(1));
 
     assertThat(delivered()).containsExactly("a6");
     assertThat(group.counts().pending()).isZero();
@@ -515,11 +514,6 @@ class LanesTest {
 
   private static PauseDeliveries pause(String lane, long millis) {
     return new PauseDeliveries(QUEUE, ACME, lane, millis, PublishMessages.UNLIMITED);
-  }
-
-  private void tick(long micros) {
-    group.advance(micros);
-    group.apply(new Tick());
   }
 
   private Deliver only() {

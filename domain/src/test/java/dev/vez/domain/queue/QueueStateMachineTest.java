@@ -347,8 +347,7 @@ class QueueStateMachineTest {
   void shouldAcceptAnAckAfterTheDeadlineUntilTheLeaderHasDecided() {
     group.attach(1);
     group.apply(group.publish("a"));
-    group.advance(60 * SECOND);
-    group.apply(new Tick());
+    group.tickAfter(60 * SECOND);
     assertThat(group.outcome(ack(group.takeDelivered().getFirst())))
         .isEqualTo(each(new AckMessages.Acked()));
   }
@@ -358,8 +357,7 @@ class QueueStateMachineTest {
     ConsumerId consumer = group.attach(1);
     group.apply(group.publish("a"));
     group.apply(ack(group.takeDelivered().getFirst()));
-    group.advance(60 * SECOND);
-    group.apply(new Tick());
+    group.tickAfter(60 * SECOND);
     group.apply(group.grant(consumer, 9, LeaseId.NONE));
     assertThat(group.takeDelivered()).isEmpty();
   }
@@ -473,8 +471,7 @@ class QueueStateMachineTest {
   void shouldNeverLetLogTimeGoBack() {
     group.apply(new Tick());
     long before = group.machine.logTimeMicros();
-    group.advance(-10 * SECOND);
-    group.apply(new Tick());
+    group.tickAfter(-10 * SECOND);
     assertThat(group.machine.logTimeMicros()).isEqualTo(before);
   }
 
@@ -545,8 +542,7 @@ class QueueStateMachineTest {
     GroupFixture small = GroupFixture.withQueue(new GroupSettings(1, 100, 100, 100, 2, 100, 0));
     small.attach(5);
     small.apply(small.publishMany("a", 1, 5));
-    small.advance(30 * SECOND);
-    small.apply(new Tick());
+    small.tickAfter(30 * SECOND);
     small.apply(new Tick());
     small.apply(new Tick());
     small.advance(GroupFixture.GRACE_MICROS);
@@ -578,8 +574,7 @@ class QueueStateMachineTest {
     assertThat(group.store.all(DigestRecord.class))
         .extracting(DigestRecord::queue)
         .containsExactly(QueueId.NONE);
-    group.advance(60 * SECOND);
-    group.apply(new Tick());
+    group.tickAfter(60 * SECOND);
     group.reopen();
     assertThat(group.machine.queries().counts()).isEmpty();
   }
@@ -604,8 +599,7 @@ class QueueStateMachineTest {
 
     group.setBucket("b", 2_000_000, 3_000_000);
     group.setBucket("b", 2_000_000, 9_000_000);
-    group.advance(SECOND / 2);
-    group.apply(new Tick());
+    group.tickAfter(SECOND / 2);
     group.reopen();
     assertThat(group.machine.queries().sharedLimits(10))
         .contains(new TokenBucketLevel("b", 4_000_000, 2_000_000, 9_000_000));

@@ -62,8 +62,7 @@ class SharedLimitsTest {
     assertThat(group.takeDelivered()).as("one slot is free again").hasSize(1);
     group.apply(nack(first.get(1)));
     assertThat(group.takeDelivered()).hasSize(1);
-    group.advance(VISIBILITY_MILLIS * 1_000);
-    group.apply(new Tick());
+    group.tickAfter(VISIBILITY_MILLIS * 1_000);
     assertThat(slots("llm")).isEqualTo(3);
   }
 
@@ -138,11 +137,9 @@ class SharedLimitsTest {
     group.apply(amounts("a", 25, "tokens"), amounts("a", 1, "tokens"));
     assertThat(group.takeDelivered()).as("25 of 5 tokens").hasSize(1);
 
-    group.advance(2_099_999);
-    group.apply(new Tick());
+    group.tickAfter(2_099_999);
     assertThat(group.takeDelivered()).as("20 tokens in debt").isEmpty();
-    group.advance(1);
-    group.apply(new Tick());
+    group.tickAfter(1);
     assertThat(group.takeDelivered()).hasSize(1);
   }
 
@@ -209,8 +206,7 @@ class SharedLimitsTest {
     assertThat(group.store.all(SharedLimitRecord.class)).hasSize(2);
     group.apply(ack(group.takeDelivered().getFirst()));
     assertThat(group.store.all(SharedLimitRecord.class)).as("it is not full yet").hasSize(2);
-    group.advance(SECOND);
-    group.apply(new Tick());
+    group.tickAfter(SECOND);
     assertThat(group.store.all(SharedLimitRecord.class)).hasSize(1);
   }
 
@@ -239,8 +235,7 @@ class SharedLimitsTest {
     assertThat(small.takeDeliveredKeys()).containsExactlyInAnyOrder("known", "other queue");
 
     for (int i = 0; i < 20; i++) {
-      small.advance(SECOND / 5);
-      small.apply(new Tick());
+      small.tickAfter(SECOND / 5);
       small.takeDelivered().forEach(deliver -> small.apply(ack(deliver)));
     }
     assertThat(small.counts().pending()).as("the tokens are back").isZero();
@@ -290,13 +285,11 @@ class SharedLimitsTest {
     }
     group.apply(group.publish("a"));
     assertThat(group.takeDelivered()).isEmpty();
-    group.advance(SECOND);
-    group.apply(new Tick());
+    group.tickAfter(SECOND);
     group.apply(ack(group.takeDelivered().getFirst()));
 
     assertThat(group.store.all(FlowRecord.class)).hasSize(1);
-    group.advance(2 * SECOND);
-    group.apply(new Tick());
+    group.tickAfter(2 * SECOND);
     assertThat(group.store.all(FlowRecord.class)).as("a new flow would be the same").isEmpty();
   }
 
@@ -317,8 +310,7 @@ class SharedLimitsTest {
             .isEqualTo(new NackMessage.Paused(round));
       }
       assertThat(dead.takeDelivered()).as("nothing is tried during the pause").isEmpty();
-      dead.advance(SECOND);
-      dead.apply(new Tick());
+      dead.tickAfter(SECOND);
       failing = dead.takeDelivered();
     }
     assertThat(dead.counts(DEAD_LETTERS).pending()).isZero();
@@ -339,11 +331,9 @@ class SharedLimitsTest {
         .containsExactly("c");
     assertThat(reason("b")).isEqualTo(WaitReason.SHARED_LIMIT_PAUSED);
 
-    group.advance(3 * SECOND - 1);
-    group.apply(new Tick());
+    group.tickAfter(3 * SECOND - 1);
     assertThat(group.takeDelivered()).isEmpty();
-    group.advance(1);
-    group.apply(new Tick());
+    group.tickAfter(1);
     assertThat(group.takeDeliveredKeys()).containsExactly("a", "b");
     assertThat(group.store.all(SharedLimitRecord.class)).isEmpty();
   }
@@ -421,8 +411,7 @@ class SharedLimitsTest {
       group.apply(group.throttled(QUEUE, "k" + i, 1, 1, "a", "b"));
     }
     assertThat(group.takeDelivered()).hasSize(1);
-    group.advance(SECOND);
-    group.apply(new Tick());
+    group.tickAfter(SECOND);
     assertThat(waitingAt())
         .as("only the first flow of the list says where it waits")
         .containsOnly("b");
@@ -492,8 +481,7 @@ class SharedLimitsTest {
     assertThat(group.takeDelivered()).as("one token is kept").hasSize(2);
     assertThat(applied.effects()).contains(new ScheduleTick(group.nowMicros + SECOND / 2));
 
-    group.advance(SECOND / 2);
-    group.apply(new Tick());
+    group.tickAfter(SECOND / 2);
     assertThat(group.takeDeliveredKeys()).containsExactly("needs b");
   }
 

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.vez.domain.catalogue.CatalogueChange;
 import dev.vez.domain.catalogue.CatalogueChange.SetRate;
 import dev.vez.domain.command.Command;
-import dev.vez.domain.command.Tick;
 import dev.vez.domain.config.GroupSettings;
 import dev.vez.domain.config.Setting;
 import dev.vez.domain.config.TenantSettings;
@@ -188,8 +187,7 @@ class ThrottleProperties {
     group.takeDelivered();
     Map<String, Integer> served = new TreeMap<>();
     for (int pause : millis) {
-      group.advance(pause * 1_000L);
-      group.apply(new Tick());
+      group.tickAfter(pause * 1_000L);
       for (String key : group.takeDeliveredKeys()) {
         served.merge(key, 1, Integer::sum);
       }
@@ -226,8 +224,7 @@ class ThrottleProperties {
     group.setBucket("b", 2 * TOKEN, 5 * TOKEN);
     Map<QueueId, Integer> served = new TreeMap<>();
     for (int pause : millis) {
-      group.advance(pause * 1_000L);
-      group.apply(new Tick());
+      group.tickAfter(pause * 1_000L);
       group.takeDelivered().forEach(deliver -> served.merge(deliver.queue(), 1, Integer::sum));
     }
     int most = 0;

@@ -38,14 +38,11 @@ class ThrottleTest {
     assertThat(group.takeDelivered()).hasSize(3);
     assertThat(applied.effects()).contains(new ScheduleTick(group.nowMicros + SECOND / 2));
 
-    group.advance(SECOND / 2 - 1);
-    group.apply(new Tick());
+    group.tickAfter(SECOND / 2 - 1);
     assertThat(group.takeDelivered()).isEmpty();
-    group.advance(1);
-    group.apply(new Tick());
+    group.tickAfter(1);
     assertThat(group.takeDelivered()).hasSize(1);
-    group.advance(10 * SECOND);
-    group.apply(new Tick());
+    group.tickAfter(10 * SECOND);
     assertThat(group.takeDelivered()).hasSize(2);
   }
 
@@ -98,8 +95,7 @@ class ThrottleTest {
     group.apply(group.throttled(QUEUE, "a", 1, 4, "b"));
     group.setBucket("b", TOKEN, 3 * TOKEN);
     assertThat(group.takeDelivered()).isEmpty();
-    group.advance(2 * SECOND);
-    group.apply(new Tick());
+    group.tickAfter(2 * SECOND);
     assertThat(group.takeDelivered()).hasSize(2);
   }
 
@@ -145,12 +141,10 @@ class ThrottleTest {
     group.setBucket("b", 0, TOKEN);
     group.apply(group.throttled(QUEUE, "f", 1, 1, "a", "b"));
     assertThat(waitingAt()).containsExactly("a");
-    group.advance(SECOND);
-    group.apply(new Tick());
+    group.tickAfter(SECOND);
     assertThat(waitingAt()).containsExactly("b");
     group.setBucket("b", TOKEN, TOKEN);
-    group.advance(SECOND);
-    group.apply(new Tick());
+    group.tickAfter(SECOND);
     assertThat(group.takeDelivered()).hasSize(1);
   }
 
@@ -159,8 +153,7 @@ class ThrottleTest {
     group.setBucket("b", 100 * TOKEN, TOKEN - 1);
     group.attach(100);
     ApplyResult applied = group.apply(group.throttled(QUEUE, "a", 1, 1, "b"));
-    group.advance(100 * SECOND);
-    group.apply(new Tick());
+    group.tickAfter(100 * SECOND);
     assertThat(group.takeDelivered()).isEmpty();
     assertThat(applied.effects()).noneMatch(ScheduleTick.class::isInstance);
   }
@@ -171,8 +164,7 @@ class ThrottleTest {
     group.attach(100);
     group.apply(group.throttled(QUEUE, "a", 3, 20, "b"), group.throttled(QUEUE, "c", 1, 20, "b"));
     for (int second = 0; second < 11; second++) {
-      group.advance(SECOND);
-      group.apply(new Tick());
+      group.tickAfter(SECOND);
     }
     assertThat(group.takeDeliveredKeys())
         .containsExactly("a", "a", "a", "c", "a", "a", "a", "c", "a", "a", "a", "c");
@@ -199,8 +191,7 @@ class ThrottleTest {
     group.attach(OTHER, 100);
     group.apply(group.throttled(QUEUE, "a", 5, 20, "b"), group.throttled(OTHER, "a", 1, 20, "b"));
     group.takeDelivered();
-    group.advance(4 * SECOND);
-    group.apply(new Tick());
+    group.tickAfter(4 * SECOND);
     assertThat(group.takeDelivered())
         .extracting(Deliver::queue)
         .containsExactlyInAnyOrder(QUEUE, OTHER, QUEUE, OTHER);
@@ -214,8 +205,7 @@ class ThrottleTest {
     group.attach(OTHER, 100);
     group.apply(group.throttled(QUEUE, "a", 1, 9, "b"), group.throttled(OTHER, "a", 1, 9, "b"));
     group.setBucket("b", 4 * TOKEN, 4 * TOKEN);
-    group.advance(SECOND);
-    group.apply(new Tick());
+    group.tickAfter(SECOND);
     assertThat(group.takeDelivered())
         .extracting(Deliver::queue)
         .containsExactlyInAnyOrder(QUEUE, OTHER, OTHER, OTHER);
@@ -313,8 +303,7 @@ class ThrottleTest {
     group.apply(group.throttled(QUEUE, "a", 1, 5, "b"), group.throttled(OTHER, "a", 1, 5, "b"));
     group.applyChange(new CatalogueChange.DeleteQueue(QUEUE));
     group.setBucket("b", 2 * TOKEN, 9 * TOKEN);
-    group.advance(SECOND);
-    group.apply(new Tick());
+    group.tickAfter(SECOND);
     assertThat(group.takeDelivered()).extracting(Deliver::queue).containsExactly(OTHER, OTHER);
   }
 

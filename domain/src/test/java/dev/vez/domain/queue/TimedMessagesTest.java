@@ -51,11 +51,9 @@ class TimedMessagesTest {
 
     assertThat(published.effects()).contains(new ScheduleTick(group.nowMicros + 5 * SECOND));
     assertThat(group.counts().delayed()).isEqualTo(1);
-    group.advance(5 * SECOND - 1);
-    group.apply(new Tick());
+    group.tickAfter(5 * SECOND - 1);
     assertThat(group.takeDelivered()).isEmpty();
-    group.advance(1);
-    group.apply(new Tick());
+    group.tickAfter(1);
     assertThat(group.takeDelivered())
         .singleElement()
         .satisfies(
@@ -68,8 +66,7 @@ class TimedMessagesTest {
   @Test
   void shouldJoinTheEndOfItsTenantAfterItsDelay() {
     group.apply(publish("a", delayed(1_000)), publish("a", Publication.Message.PLAIN));
-    group.advance(SECOND);
-    group.apply(new Tick());
+    group.tickAfter(SECOND);
 
     assertThat(deliveredNow()).containsExactly(2L, 1L);
   }
@@ -121,8 +118,7 @@ class TimedMessagesTest {
   @Test
   void shouldLetTheTimeToLiveBeginAfterTheDelay() {
     group.apply(publish("a", new Publication.Message(3_000, 2_000, "", 0)));
-    group.advance(3 * SECOND);
-    group.apply(new Tick());
+    group.tickAfter(3 * SECOND);
     group.advance(2 * SECOND - 1);
 
     assertThat(deliveredNow()).containsExactly(1L);
@@ -134,8 +130,7 @@ class TimedMessagesTest {
         publish("a", Publication.Message.PLAIN),
         publish("a", expiring(1_000)),
         publish("a", Publication.Message.PLAIN));
-    group.advance(5 * SECOND);
-    group.apply(new Tick());
+    group.tickAfter(5 * SECOND);
     assertThat(group.counts().pending()).isEqualTo(3);
 
     assertThat(deliveredNow()).containsExactly(1L, 3L);
@@ -219,8 +214,7 @@ class TimedMessagesTest {
     long accepted = group.nowMicros;
     while (group.delivered.isEmpty()) {
       group.apply(publish("a", debounce));
-      group.advance(SECOND);
-      group.apply(new Tick());
+      group.tickAfter(SECOND);
     }
 
     assertThat(group.nowMicros - accepted).isEqualTo(5 * SECOND);
@@ -291,8 +285,7 @@ class TimedMessagesTest {
     group.apply(nack(group.takeDelivered().getFirst(), new NackVerdict.Retry(5_000)));
 
     assertThat(cancel("n")).containsExactly(Result.CANCELLED);
-    group.advance(9 * SECOND);
-    group.apply(new Tick());
+    group.tickAfter(9 * SECOND);
     assertThat(deliveredNow()).isEmpty();
   }
 
@@ -363,8 +356,7 @@ class TimedMessagesTest {
                   .toList()));
     }
     group.apply(group.publish("quiet", "quiet", "quiet"));
-    group.advance(2 * SECOND);
-    group.apply(new Tick());
+    group.tickAfter(2 * SECOND);
     group.attach(100);
 
     assertThat(group.takeDeliveredKeys()).containsExactly("noisy", "quiet", "quiet", "quiet");

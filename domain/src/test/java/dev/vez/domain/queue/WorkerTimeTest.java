@@ -61,24 +61,19 @@ class WorkerTimeTest {
     return group.store.all(LeaseRecord.class).getFirst();
   }
 
-  private void tickAfter(long micros) {
-    group.advance(micros);
-    group.apply(new Tick());
-  }
-
   @Test
   void shouldChargeARunningMessageTwiceAsMuchEachTime() {
     fairBy(TenantSettings.BY_TIME);
     group.apply(group.publish("a", "a"));
     group.attach(1);
     assertThat(lease().chargedMicros()).isEqualTo(10 * MILLI);
-    tickAfter(9 * MILLI);
+    group.tickAfter(9 * MILLI);
     assertThat(lease().chargedMicros()).isEqualTo(10 * MILLI);
-    tickAfter(MILLI);
+    group.tickAfter(MILLI);
     assertThat(lease().chargedMicros()).isEqualTo(20 * MILLI);
-    tickAfter(9 * MILLI);
+    group.tickAfter(9 * MILLI);
     assertThat(lease().chargedMicros()).isEqualTo(20 * MILLI);
-    tickAfter(MILLI);
+    group.tickAfter(MILLI);
     assertThat(lease().chargedMicros()).isEqualTo(40 * MILLI);
   }
 
@@ -88,14 +83,14 @@ class WorkerTimeTest {
     fairBy(TenantSettings.BY_TIME);
     group.apply(group.publish("a", "a"));
     ConsumerId consumer = group.attach(1);
-    tickAfter(29 * SECOND);
+    group.tickAfter(29 * SECOND);
     assertThat(lease().chargedMicros()).isEqualTo(30 * SECOND);
     Deliver delivery = group.takeDelivered().getFirst();
     group.apply(
         new ExtendLease(QUEUE, delivery.message().id(), delivery.lease(), /* 60 s */ 60_000));
-    tickAfter(11 * SECOND);
+    group.tickAfter(11 * SECOND);
     assertThat(lease().chargedMicros()).isEqualTo(80 * SECOND);
-    tickAfter(1_000 * SECOND);
+    group.tickAfter(1_000 * SECOND);
     assertThat(lease().chargedMicros()).isEqualTo(89 * SECOND);
     assertThat(consumer).isNotNull();
   }
@@ -147,7 +142,7 @@ class WorkerTimeTest {
     group.apply(group.publishMany("a", 1, 5), group.publishMany("b", 1, 5));
     ConsumerId consumer = group.attach(1);
     Deliver unsent = group.takeDelivered().getFirst();
-    tickAfter(20 * SECOND);
+    group.tickAfter(20 * SECOND);
     group.apply(
         new ReleaseLeases(
             QUEUE, List.of(new LeasedMessage(unsent.message().id(), unsent.lease()))));
@@ -194,7 +189,7 @@ class WorkerTimeTest {
     fairBy(TenantSettings.BY_TIME);
     IntStream.range(0, 300).forEach(i -> group.apply(group.publishMany("key-" + i, 1, 3)));
     ConsumerId consumer = group.attach(300);
-    tickAfter(20 * SECOND);
+    group.tickAfter(20 * SECOND);
     assertThat(group.takeDelivered()).hasSize(300);
     fairBy(TenantSettings.BY_MESSAGES);
     for (int i = 0; i < 3; i++) {
@@ -214,7 +209,7 @@ class WorkerTimeTest {
   void shouldStoreNothingNewWhileTheQueueIsFairByMessages() {
     group.apply(group.publish("a", "a", "b"));
     group.attach(2);
-    tickAfter(SECOND);
+    group.tickAfter(SECOND);
     assertThat(group.store.all(FlowRecord.class))
         .allSatisfy(
             flow -> {
@@ -231,7 +226,7 @@ class WorkerTimeTest {
     group.apply(group.publish("a", "b", "c"));
     group.attach(2);
     group.applyChange(new CatalogueChange.DeleteQueue(QUEUE));
-    tickAfter(100 * SECOND);
+    group.tickAfter(100 * SECOND);
     assertThat(group.store.all(LeaseRecord.class)).isEmpty();
   }
 }

@@ -100,11 +100,9 @@ class FailedDeliveriesTest {
     assertThat(nacked.outcomes()).containsExactly(new NackMessage.Retried(1, false));
     assertThat(nacked.effects()).contains(new ScheduleTick(group.nowMicros + 5 * SECOND));
     assertThatQueue(group, QUEUE).hasOnlyRetryingAndOneConsumer(1);
-    group.advance(5 * SECOND - 1);
-    group.apply(new Tick());
+    group.tickAfter(5 * SECOND - 1);
     assertThat(group.takeDelivered()).as("not a microsecond early").isEmpty();
-    group.advance(1);
-    group.apply(new Tick());
+    group.tickAfter(1);
     assertThat(group.takeDelivered())
         .singleElement()
         .satisfies(
@@ -141,8 +139,7 @@ class FailedDeliveriesTest {
         nack(first.get(0), new NackVerdict.Retry(3_000)),
         nack(first.get(1), new NackVerdict.Retry(1_000)),
         nack(first.get(2), new NackVerdict.Retry(1_000)));
-    group.advance(10 * SECOND);
-    group.apply(new Tick());
+    group.tickAfter(10 * SECOND);
 
     group.apply(group.grant(consumer, 20, LeaseId.NONE));
 
@@ -213,11 +210,9 @@ class FailedDeliveriesTest {
     group.apply(group.publish("a"));
     for (long delay : new long[] {0, 1, 2, 3, 3}) {
       group.apply(nack(group.takeDelivered().getFirst(), new NackVerdict.Backoff()));
-      group.advance(delay * SECOND * 3 / 4 - 1);
-      group.apply(new Tick());
+      group.tickAfter(delay * SECOND * 3 / 4 - 1);
       assertThat(group.counts().leased()).isEqualTo(delay == 0 ? 1 : 0);
-      group.advance(delay * SECOND / 4 + 1);
-      group.apply(new Tick());
+      group.tickAfter(delay * SECOND / 4 + 1);
       assertThat(group.counts().leased()).isEqualTo(1);
     }
   }
@@ -361,8 +356,7 @@ class FailedDeliveriesTest {
   }
 
   private List<Deliver> deliveredAfter(long micros) {
-    group.advance(micros);
-    group.apply(new Tick());
+    group.tickAfter(micros);
     return group.takeDelivered();
   }
 
@@ -438,8 +432,7 @@ class FailedDeliveriesTest {
     assertThat(group.outcome(ack)).isEqualTo(new CommandOutcome.LeaseNotFound());
     assertThat(group.store.all(PayloadRecord.class)).isEmpty();
     assertThat(group.store.all(FailureHistoryRecord.class)).isEmpty();
-    group.advance(10 * SECOND);
-    group.apply(new Tick());
+    group.tickAfter(10 * SECOND);
     assertThat(group.takeDelivered()).isEmpty();
   }
 
@@ -495,8 +488,7 @@ class FailedDeliveriesTest {
 
     assertThat(again.outcomes()).containsOnly(new NackMessage.Retried(2, true));
     assertThat(again.effects()).contains(new DeadLetterQueueMissing(DEAD_LETTERS, 2));
-    group.advance(SECOND);
-    group.apply(new Tick());
+    group.tickAfter(SECOND);
     assertThat(group.takeDelivered()).hasSize(2);
   }
 
@@ -652,8 +644,7 @@ class FailedDeliveriesTest {
     group.advance(30 * SECOND);
     group.expire();
     long expiredMillis = group.nowMicros / 1_000;
-    group.advance(SECOND);
-    group.apply(new Tick());
+    group.tickAfter(SECOND);
     Deliver third = group.takeDelivered().getFirst();
 
     group.apply(nack(third, DEAD));

@@ -186,12 +186,10 @@ class PurgesTest {
     }
     running.apply(purge(QUEUE, "a", Long.MAX_VALUE));
 
-    running.advance(150 * SECOND);
-    running.apply(new Tick());
+    running.tickAfter(150 * SECOND);
     assertThat(running.counts().pending()).isEqualTo(1);
 
-    running.advance(200 * SECOND);
-    running.apply(new Tick());
+    running.tickAfter(200 * SECOND);
     assertThat(running.counts().pending()).isEqualTo(2);
   }
 

@@ -182,12 +182,10 @@ class RedrivesTest {
     ApplyResult idle = group.apply(new Tick());
     assertThat(group.waiting(QUEUE)).hasSize(1);
     assertThat(idle.effects()).contains(new ScheduleTick(group.nowMicros + SECOND / 2));
-    group.advance(SECOND / 2);
-    group.apply(new Tick());
+    group.tickAfter(SECOND / 2);
     assertThat(group.waiting(QUEUE)).hasSize(2);
 
-    group.advance(60 * SECOND);
-    group.apply(new Tick());
+    group.tickAfter(60 * SECOND);
 
     assertThat(group.waiting(QUEUE)).as("three more: two of the last second, and one").hasSize(5);
   }
@@ -382,8 +380,7 @@ class RedrivesTest {
     long moved = 0;
 
     for (int entry = 1; moved < 600; entry++) {
-      group.advance(1);
-      group.apply(new Tick());
+      group.tickAfter(1);
       long now = group.counts(QUEUE).pending();
       assertThat(now - moved).isBetween(1L, 10L);
       moved = now;

@@ -3,6 +3,7 @@ package dev.vez.systemtests.architecture;
 import static java.util.stream.Collectors.toSet;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.vez.systemtests.harness.Folders;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -25,7 +26,10 @@ final class TiersTest {
       "(?m)^ +@(Test|ParameterizedTest|TestFactory|Property)\\b";
 
   private static final List<String> PARTS =
-      List.of(find("(?m)^parts=\\((.+)\\)", read(ROOT.resolve(".ci/run"))).getFirst().split(" "));
+      List.of(
+          find("(?m)^parts=\\((.+)\\)", Folders.read(ROOT.resolve(".ci/run")))
+              .getFirst()
+              .split(" "));
 
   private static final List<Source> SOURCES = sources();
 
@@ -93,8 +97,9 @@ final class TiersTest {
 
   @Test
   void shouldScheduleAndDocumentEveryNightlyPart() {
-    assertThat(read(ROOT.resolve(".github/workflows/nightly.yml"))).contains("part: " + PARTS);
-    assertThat(read(ROOT.resolve("CONTRIBUTING.md")))
+    assertThat(Folders.read(ROOT.resolve(".github/workflows/nightly.yml")))
+        .contains("part: " + PARTS);
+    assertThat(Folders.read(ROOT.resolve("CONTRIBUTING.md")))
         .contains(PARTS.stream().map(part -> "`" + part + "`").toList());
   }
 
@@ -104,7 +109,7 @@ final class TiersTest {
     List<String> rows =
         find(
             "(?m)^\\|.*?(\\| `\\w+(?:Test|IT)`.*)",
-            read(ROOT.resolve("docs/internals/how-we-know.md")));
+            Folders.read(ROOT.resolve("docs/internals/how-we-know.md")));
 
     assertThat(rows).isNotEmpty().allSatisfy(TiersTest::assertTiers);
   }
@@ -124,12 +129,15 @@ final class TiersTest {
 
   private static List<Source> sources() {
     List<Source> sources = new ArrayList<>();
-    for (String module : find("<module>(.+)</module>", read(ROOT.resolve("pom.xml")))) {
+    for (String module : find("<module>(.+)</module>", Folders.read(ROOT.resolve("pom.xml")))) {
       Path folder = ROOT.resolve(module).resolve("src");
       try (Stream<Path> files = Files.exists(folder) ? Files.walk(folder) : Stream.empty()) {
         files
             .filter(file -> file.toString().endsWith(".java"))
-            .map(file -> new Source(file.getFileName().toString().replace(".java", ""), read(file)))
+            .map(
+                file ->
+                    new Source(
+                        file.getFileName().toString().replace(".java", ""), Folders.read(file)))
             .forEach(sources::add);
       } catch (IOException e) {
         throw new UncheckedIOException(e);
@@ -141,13 +149,5 @@ final class TiersTest {
   /** Returns the first group of each match. */
   private static List<String> find(String regex, String text) {
     return Pattern.compile(regex).matcher(text).results().map(match -> match.group(1)).toList();
-  }
-
-  private static String read(Path file) {
-    try {
-      return Files.readString(file);
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
   }
 }

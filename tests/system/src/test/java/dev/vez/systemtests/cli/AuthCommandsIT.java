@@ -15,10 +15,10 @@ import dev.vez.protos.fila.v1.CreateApiKeyResponse;
 import dev.vez.systemtests.harness.ApiKeys;
 import dev.vez.systemtests.harness.Broker;
 import dev.vez.systemtests.harness.Brokers;
+import dev.vez.systemtests.harness.Folders;
 import dev.vez.systemtests.harness.NewQueue;
 import dev.vez.systemtests.harness.TestClient;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -207,11 +207,7 @@ class AuthCommandsIT {
   }
 
   private static boolean isFilled(Path audit) {
-    try {
-      return Files.readString(audit).contains("a.b");
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+    return Folders.read(audit).contains("a.b");
   }
 
   @Test

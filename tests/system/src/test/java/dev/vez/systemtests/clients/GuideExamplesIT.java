@@ -7,13 +7,13 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import dev.vez.ports.runtime.Conditions;
 import dev.vez.systemtests.harness.Broker;
 import dev.vez.systemtests.harness.Brokers;
+import dev.vez.systemtests.harness.Folders;
 import dev.vez.systemtests.harness.Programs;
 import dev.vez.systemtests.harness.Queues;
 import dev.vez.systemtests.outbox.Postgres;
 import dev.vez.systemtests.outbox.RelayProcess;
 import java.io.File;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -117,8 +117,10 @@ final class GuideExamplesIT {
         modules.resolve("zod"), Language.CLIENTS.resolve("node/node_modules/zod"));
     Files.createSymbolicLink(modules.resolve("pg"), DRIVERS.resolve("node_modules/pg"));
 
-    write("go.mod", read(DRIVERS.resolve("go.mod")).replace("=> ../", "=> " + DRIVERS + "/../"));
-    write("go.sum", read(DRIVERS.resolve("go.sum")));
+    write(
+        "go.mod",
+        Folders.read(DRIVERS.resolve("go.mod")).replace("=> ../", "=> " + DRIVERS + "/../"));
+    write("go.sum", Folders.read(DRIVERS.resolve("go.sum")));
     assertThat(run(List.of("gofmt", "-l", "."), Map.of())).as("unformatted files").isEmpty();
     var _ =
         run(List.of("go", "build", "-trimpath", "-ldflags=-s -w", "-o", "bin/", "./..."), Map.of());
@@ -237,24 +239,16 @@ final class GuideExamplesIT {
   }
 
   private static String output() {
-    return read(project.resolve("output"));
+    return Folders.read(project.resolve("output"));
   }
 
   private static String log() {
-    return read(project.resolve("log"));
+    return Folders.read(project.resolve("log"));
   }
 
   private static Path write(String name, String content) throws IOException {
     Path file = project.resolve(name);
     Files.createDirectories(file.getParent());
     return Files.writeString(file, content);
-  }
-
-  private static String read(Path file) {
-    try {
-      return Files.readString(file);
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
   }
 }

@@ -6,9 +6,9 @@ import dev.vez.cli.Vez;
 import dev.vez.ports.runtime.Conditions;
 import dev.vez.systemtests.harness.Broker;
 import dev.vez.systemtests.harness.Brokers;
+import dev.vez.systemtests.harness.Folders;
 import java.io.File;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -161,10 +161,6 @@ final class JavaReadmeIT {
   }
 
   private static String output(String main) {
-    try {
-      return Files.readString(project.resolve(main + ".log"));
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+    return Folders.read(project.resolve(main + ".log"));
   }
 }

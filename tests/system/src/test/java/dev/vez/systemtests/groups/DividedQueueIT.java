@@ -9,9 +9,9 @@ import dev.vez.protos.vez.v1.VezServiceGrpc;
 import dev.vez.systemtests.harness.Attempts;
 import dev.vez.systemtests.harness.Broker;
 import dev.vez.systemtests.harness.Brokers;
+import dev.vez.systemtests.harness.Folders;
 import dev.vez.systemtests.harness.Programs;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -106,10 +106,6 @@ final class DividedQueueIT {
   }
 
   private static List<String> reportsIn(Path output) {
-    try {
-      return REPORT.matcher(Files.readString(output)).results().map(MatchResult::group).toList();
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+    return REPORT.matcher(Folders.read(output)).results().map(MatchResult::group).toList();
   }
 }

@@ -58,7 +58,11 @@ public final class AlertRules {
     this.file = folder.resolve("recorded-metrics.yaml");
     this.interval = interval;
     this.metrics =
-        METRIC.matcher(read(RULES)).results().map(MatchResult::group).collect(Collectors.toSet());
+        METRIC
+            .matcher(Folders.read(RULES))
+            .results()
+            .map(MatchResult::group)
+            .collect(Collectors.toSet());
   }
 
   /** Whether promtool is installed. */
@@ -135,14 +139,6 @@ public final class AlertRules {
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new IllegalStateException("Interrupted while evaluating the alert rules", e);
-    }
-  }
-
-  private static String read(Path file) {
-    try {
-      return Files.readString(file);
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
     }
   }
 

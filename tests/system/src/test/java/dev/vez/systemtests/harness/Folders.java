@@ -7,10 +7,19 @@ import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.stream.Stream;
 
-/** Operations on whole folders. */
+/** Operations on folders and their files. */
 public final class Folders {
 
   private Folders() {}
+
+  /** Reads a text file, also where a checked exception is not allowed. */
+  public static String read(Path file) {
+    try {
+      return Files.readString(file);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
 
   /** Deletes a folder with its contents, if it exists. */
   public static void delete(Path folder) {

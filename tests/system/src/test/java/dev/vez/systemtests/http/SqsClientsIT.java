@@ -8,10 +8,10 @@ import dev.vez.ports.runtime.Conditions;
 import dev.vez.systemtests.harness.Broker;
 import dev.vez.systemtests.harness.Brokers;
 import dev.vez.systemtests.harness.Cluster;
+import dev.vez.systemtests.harness.Folders;
 import dev.vez.systemtests.harness.Programs;
 import dev.vez.systemtests.harness.TestCertificates;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -309,11 +309,7 @@ final class SqsClientsIT {
   }
 
   private String output() {
-    try {
-      return Files.readString(brokers.folder().resolve("output"));
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+    return Folders.read(brokers.folder().resolve("output"));
   }
 
   private static String example(String file) {

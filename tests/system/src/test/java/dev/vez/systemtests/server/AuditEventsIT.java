@@ -15,9 +15,9 @@ import dev.vez.protos.fila.v1.FilaAdminGrpc;
 import dev.vez.systemtests.harness.ApiKeys;
 import dev.vez.systemtests.harness.Broker;
 import dev.vez.systemtests.harness.Brokers;
+import dev.vez.systemtests.harness.Folders;
 import dev.vez.systemtests.harness.TestClient;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -134,11 +134,7 @@ final class AuditEventsIT {
   }
 
   private String log() {
-    try {
-      return Files.readString(auditFile());
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+    return Folders.read(auditFile());
   }
 
   private TestClient connect(String key) {
