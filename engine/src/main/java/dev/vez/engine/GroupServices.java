@@ -1,23 +1,29 @@
 package dev.vez.engine;
 
 import dev.vez.domain.command.BecomeLeader;
+import dev.vez.domain.config.ConfigLimits;
 import dev.vez.domain.id.GroupId;
 import dev.vez.domain.queue.QueueStateMachine;
 import dev.vez.domain.record.DirectoryRecord;
-import dev.vez.engine.admin.AdminServices;
+import dev.vez.engine.admin.CheckpointService;
+import dev.vez.engine.admin.ConfigService;
 import dev.vez.engine.admin.MonitoringService;
+import dev.vez.engine.admin.QueueAdminService;
+import dev.vez.engine.admin.QueueMaintenanceService;
 import dev.vez.engine.admin.RedrivePauses;
+import dev.vez.engine.admin.SettingsService;
 import dev.vez.engine.admission.AdminCalls;
 import dev.vez.engine.admission.Admission;
 import dev.vez.engine.admission.GroupDisk;
+import dev.vez.engine.admission.RequestLimits;
 import dev.vez.engine.catalogue.PublishedCatalogue;
+import dev.vez.engine.cluster.membership.MachineVersionUpgrader;
 import dev.vez.engine.delivery.QueueMetrics;
 import dev.vez.engine.delivery.QueueRuntime;
 import dev.vez.engine.group.GroupDefinition;
 import dev.vez.engine.group.GroupPorts;
 import dev.vez.engine.group.GroupStatus;
 import dev.vez.engine.messaging.MessagingService;
-import dev.vez.engine.upgrade.MachineVersionUpgrader;
 import dev.vez.ports.api.Checkpoints;
 import dev.vez.ports.api.ConfigAdmin;
 import dev.vez.ports.api.Messaging;
@@ -28,6 +34,8 @@ import dev.vez.ports.api.SettingsAdmin;
 import dev.vez.ports.consensus.Incarnation;
 import dev.vez.ports.consensus.ReplicatedLog;
 import dev.vez.ports.result.Rejection;
+import dev.vez.ports.runtime.Clock;
+import dev.vez.ports.runtime.SerialExecutor;
 import dev.vez.ports.storage.StoreException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -51,7 +59,11 @@ public final class GroupServices {
   private final QueueRuntime group;
   private final GroupDisk disk;
   private final MessagingService messaging;
-  private final AdminServices admin;
+  private final SettingsService settings;
+  private final QueueAdmin admin;
+  private final QueueMaintenance maintenance;
+  private final ConfigAdmin config;
+  private final Checkpoints checkpoints;
   private final MonitoringService monitoring;
   private volatile GroupStatus status = new GroupStatus.Starting();
 
@@ -86,23 +98,36 @@ public final class GroupServices {
             ports.random(),
             node.hookThreads(),
             ports.telemetry());
-    admin =
-        AdminServices.create(
+    Clock clock = ports.clock();
+    SerialExecutor executor = node.adminThread();
+    RequestLimits limits = options.limits();
+    ConfigLimits configLimits = options.admin().config();
+    settings =
+        new SettingsService(
             adminCalls,
             group,
-            disk,
-            messaging,
             node.coordinator(),
-            ports.stores(),
-            ports.clock(),
-            ports.timers(),
-            options.limits(),
+            limits,
+            configLimits,
+            messaging.scripts(),
+            executor);
+    admin =
+        new QueueAdminService(
+            adminCalls,
+            group,
+            limits,
             options.admin(),
             this::voters,
-            node.adminThread());
+            settings,
+            disk,
+            clock,
+            executor);
+    maintenance = new QueueMaintenanceService(adminCalls, group, limits, clock, executor);
+    config = new ConfigService(adminCalls, group, node.coordinator(), settings, configLimits);
+    checkpoints =
+        new CheckpointService(adminCalls, group, ports.stores(), clock, ports.timers(), executor);
     monitoring =
-        new MonitoringService(
-            adminCalls, group, node.disk(), node.problems(), ports.clock(), node.adminThread());
+        new MonitoringService(adminCalls, group, node.disk(), node.problems(), clock, executor);
   }
 
   private QueueRuntime runtime(PublishedCatalogue catalogue, Incarnation incarnation) {
@@ -173,12 +198,12 @@ public final class GroupServices {
 
   /** API for administrators. */
   public QueueAdmin admin() {
-    return admin.queues();
+    return admin;
   }
 
   /** API for repairing queues. */
   public QueueMaintenance maintenance() {
-    return admin.maintenance();
+    return maintenance;
   }
 
   /** API for the overview of the group's queues, and for the health of the nodes. */
@@ -188,17 +213,17 @@ public final class GroupServices {
 
   /** API for settings. */
   public SettingsAdmin settings() {
-    return admin.settings();
+    return settings;
   }
 
   /** API for the runtime configuration. */
   public ConfigAdmin config() {
-    return admin.config();
+    return config;
   }
 
   /** API for backups. */
   public Checkpoints checkpoints() {
-    return admin.checkpoints();
+    return checkpoints;
   }
 
   /** Status of this node's replica. */

@@ -60,7 +60,12 @@ public final class Deliveries {
         leaseMillis,
         false,
         false,
-        settings);
+        /* maxAttempts= */ 0,
+        settings,
+        /* firstLeaseMillis= */ 0,
+        /* uniqueKey= */ "",
+        /* progress= */ Bytes.EMPTY,
+        /* batch= */ null);
   }
 
   public static LeaseId lease(int number) {

@@ -74,7 +74,16 @@ public final class FakeMessaging implements Messaging {
     inputs.add(input);
     return result.thenApply(
         answer ->
-            answer.map(ids -> ids.stream().map(each -> each.map(PublishedMessage::new)).toList()));
+            answer.map(
+                ids ->
+                    ids.stream()
+                        .map(
+                            each ->
+                                each.map(
+                                    id ->
+                                        new PublishedMessage(
+                                            id, PublishedMessage.Status.CREATED, "")))
+                        .toList()));
   }
 
   @Override

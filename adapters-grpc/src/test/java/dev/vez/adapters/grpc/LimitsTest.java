@@ -89,7 +89,12 @@ class LimitsTest {
                 1,
                 false,
                 false,
-                Settings.NONE));
+                /* maxAttempts= */ 0,
+                Settings.NONE,
+                /* firstLeaseMillis= */ 0,
+                /* uniqueKey= */ "",
+                /* progress= */ Bytes.EMPTY,
+                /* batch= */ null));
 
     assertThat(largest.getSerializedSize())
         .isEqualTo(CallLimits.maxPublishBytes(SMALL.maxMessageBytes()));

@@ -28,12 +28,6 @@ public record AckAndPublish(
     publish = List.copyOf(publish);
   }
 
-  /** Creates an ack that is only valid while its lease exists. */
-  public AckAndPublish(
-      QueueId queue, LeasedMessage message, WorkReport report, List<PublishMessages> publish) {
-    this(queue, message, report, publish, null);
-  }
-
   /** The possible outcomes. */
   public sealed interface Outcome extends CommandOutcome
       permits Published,

@@ -84,30 +84,6 @@ public record LeaseRecord(
     FAILED_BY_DISCONNECT
   }
 
-  /** Creates an active lease whose worker time is not charged. */
-  public LeaseRecord(
-      QueueId queue,
-      LeaseId id,
-      String tenant,
-      MessagePosition position,
-      MessageMetadata message,
-      ConsumerId consumer,
-      long deadlineMicros) {
-    this(
-        queue,
-        id,
-        tenant,
-        position,
-        message,
-        consumer,
-        deadlineMicros,
-        State.ACTIVE,
-        0,
-        0,
-        Fate.KEPT,
-        NOT_STOPPED);
-  }
-
   /** Whether the message does not return to its queue, however the lease ends. */
   public boolean isLast() {
     return fate != Fate.KEPT;

@@ -219,8 +219,7 @@ class BatchesTest {
         new CloseBatch(batch, false),
         purge(ROWS));
 
-    group.advance(TIMEOUT_MILLIS * 1_000);
-    group.apply(new Tick());
+    group.tickAfter(TIMEOUT_MILLIS * 1_000);
 
     assertThat(released()).containsExactly(new BatchCounts(0, 0, 0, 1));
   }
@@ -415,6 +414,7 @@ class BatchesTest {
         job.queue(),
         new LeasedMessage(job.message().id(), job.lease()),
         WorkReport.NONE,
-        List.of(publish));
+        List.of(publish),
+        null);
   }
 }

@@ -268,7 +268,8 @@ class MixedJobsTest {
         case 4 -> new StopJob(QUEUE, id, random.nextBoolean());
         case 5 -> new ExtendLease(QUEUE, id, lease.id(), 1_000, false, Bytes.wrap(new byte[3]));
         case 6 -> new ReleaseLeases(QUEUE, List.of(leased));
-        default -> new AckAndPublish(QUEUE, leased, WorkReport.NONE, List.of(publish(), publish()));
+        default ->
+            new AckAndPublish(QUEUE, leased, WorkReport.NONE, List.of(publish(), publish()), null);
       };
     }
 

@@ -11,7 +11,6 @@ import dev.vez.ports.result.Rejection;
 import dev.vez.ports.result.Result;
 import dev.vez.ports.runtime.Clock;
 import dev.vez.ports.runtime.Timers;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
@@ -151,7 +150,7 @@ public final class AccessControl implements Authentication {
   @Override
   public CompletionStage<Result<Caller>> ask(String credential) {
     if (bootstrapKey != null && credential.isEmpty()) {
-      return CompletableFuture.completedFuture(Result.rejected(missing()));
+      return Result.completed(missing());
     }
     return learn()
         .thenApply(
@@ -219,7 +218,7 @@ public final class AccessControl implements Authentication {
             .thenCompose(
                 refreshed ->
                     refreshed instanceof Result.Rejected<Done>(var reason)
-                        ? CompletableFuture.completedFuture(Result.rejected(reason))
+                        ? Result.completed(reason)
                         : call.get())
         : call.get();
   }
@@ -237,9 +236,7 @@ public final class AccessControl implements Authentication {
     if (refusal == null) {
       refusal = check.apply(caller.permissions());
     }
-    return refusal == null
-        ? call.get()
-        : CompletableFuture.completedFuture(Result.rejected(refusal));
+    return refusal == null ? call.get() : Result.completed(refusal);
   }
 
   /** Anyone, while no API key is required. */

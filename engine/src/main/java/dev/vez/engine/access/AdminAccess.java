@@ -8,7 +8,6 @@ import dev.vez.ports.result.Done;
 import dev.vez.ports.result.Rejection;
 import dev.vez.ports.result.Result;
 import dev.vez.ports.runtime.Clock;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
@@ -92,7 +91,7 @@ final class AdminAccess {
         client,
         () ->
             clock.monotonicNanos() - sinceNanos > WAIT_MAX_NANOS
-                ? CompletableFuture.completedFuture(Result.rejected(TOO_LATE))
+                ? Result.completed(TOO_LATE)
                 : lasting(caller, check, call));
   }
 

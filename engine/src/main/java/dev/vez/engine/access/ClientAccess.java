@@ -103,8 +103,7 @@ public final class ClientAccess {
             .thenCompose(
                 current ->
                     switch (current) {
-                      case Result.Rejected<Boolean>(var reason) ->
-                          CompletableFuture.completedFuture(Result.rejected(reason));
+                      case Result.Rejected<Boolean>(var reason) -> Result.completed(reason);
                       case Result.Accepted<Boolean>(var isRequired) when isRequired ->
                           CompletableFuture.completedFuture(Result.accepted(Done.INSTANCE));
                       case Result.Accepted<Boolean> _ ->

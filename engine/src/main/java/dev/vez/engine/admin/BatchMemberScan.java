@@ -92,8 +92,7 @@ final class BatchMemberScan {
                         status.message().id(),
                         batch.counts().unfinished())
                     .scan(STEPS_MAX)
-                : CompletableFuture.completedFuture(
-                    Result.rejected(new Rejection.UniqueKeyNotFound(queue.name(), "batch")));
+                : Result.completed(new Rejection.UniqueKeyNotFound(queue.name(), "batch"));
     return group
         .<JobStatus>ask(
             queries ->

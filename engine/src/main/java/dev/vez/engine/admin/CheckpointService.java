@@ -48,7 +48,7 @@ public final class CheckpointService implements Checkpoints {
   private @Nullable Checkpoint current;
   private long lastReadNanos;
 
-  CheckpointService(
+  public CheckpointService(
       AdminCalls calls,
       QueueRuntime group,
       StateStoreFactory stores,

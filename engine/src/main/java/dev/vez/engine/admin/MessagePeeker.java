@@ -298,14 +298,7 @@ final class MessagePeeker {
                       peek.hasBodies(),
                       BYTES_MAX))
               .thenAccept(
-                  result -> {
-                    switch (result) {
-                      case Result.Accepted<List<Optional<StoredMessage>>>(var contents) ->
-                          answer.complete(Result.accepted(shown(found, contents, next)));
-                      case Result.Rejected<List<Optional<StoredMessage>>>(var reason) ->
-                          answer.complete(Result.rejected(reason));
-                    }
-                  });
+                  result -> answer.complete(result.map(contents -> shown(found, contents, next))));
     }
 
     private PeekedMessages shown(

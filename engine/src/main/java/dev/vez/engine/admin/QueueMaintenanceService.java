@@ -21,7 +21,6 @@ import dev.vez.ports.api.Purge;
 import dev.vez.ports.api.QueueMaintenance;
 import dev.vez.ports.api.ScriptPreview;
 import dev.vez.ports.api.UnfinishedMembers;
-import dev.vez.ports.hooks.HookCompiler;
 import dev.vez.ports.result.Done;
 import dev.vez.ports.result.Rejection;
 import dev.vez.ports.result.Result;
@@ -52,12 +51,8 @@ public final class QueueMaintenanceService implements QueueMaintenance {
    * @param executor may run scripts
    */
   public QueueMaintenanceService(
-      AdminCalls calls,
-      QueueRuntime group,
-      RequestLimits limits,
-      HookCompiler compiler,
-      Clock clock,
-      Executor executor) {
+      AdminCalls calls, QueueRuntime group, RequestLimits limits, Clock clock, Executor executor) {
+
     this.calls = calls;
     this.queueCalls = new QueueCalls(calls, group.catalogue().queues());
     this.group = group;
@@ -65,7 +60,7 @@ public final class QueueMaintenanceService implements QueueMaintenance {
     this.peeker = new MessagePeeker(group);
     this.purging = new PurgeService(group, clock);
     this.lanes = new LaneService(queueCalls, group, limits, clock);
-    this.previews = new ScriptPreviewService(group, compiler, executor);
+    this.previews = new ScriptPreviewService(group, executor);
   }
 
   @Override
@@ -197,7 +192,12 @@ public final class QueueMaintenanceService implements QueueMaintenance {
     return calls.admit(
         problem == null ? checks.script("on_enqueue_script", onEnqueueScript) : problem,
         answer ->
-            read(answer, () -> previews.preview(queue, onEnqueueScript, isRestricted, answer)));
+            read(
+                answer,
+                () ->
+                    previews
+                        .preview(queue, onEnqueueScript, isRestricted)
+                        .thenAccept(answer::complete)));
   }
 
   /** Runs a call that reads the contents of messages, now or when earlier ones have ended. */

@@ -8,7 +8,6 @@ import dev.vez.domain.queue.QueueQueries;
 import dev.vez.domain.queue.stats.FlowCounts;
 import dev.vez.domain.queue.stats.MessageView;
 import dev.vez.engine.catalogue.QueueDescriptor;
-import dev.vez.engine.catalogue.QueueView;
 import dev.vez.engine.delivery.MessageSelection;
 import dev.vez.engine.delivery.QueueRuntime;
 import dev.vez.engine.delivery.StoredMessage;
@@ -25,6 +24,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 
 /** Shows what a script would decide about messages that are already in their queue. */
@@ -36,18 +36,14 @@ final class ScriptPreviewService {
   /** A preview ends after this many script runs have exceeded their limits. */
   private static final int OVERRUNS_MAX = 3;
 
-  private final QueueView catalogue;
   private final QueueRuntime group;
-  private final HookCompiler compiler;
   private final Executor executor;
 
   /**
    * @param executor may run scripts
    */
-  ScriptPreviewService(QueueRuntime group, HookCompiler compiler, Executor executor) {
-    this.catalogue = group.catalogue().queues();
+  ScriptPreviewService(QueueRuntime group, Executor executor) {
     this.group = group;
-    this.compiler = compiler;
     this.executor = executor;
   }
 
@@ -79,78 +75,56 @@ final class ScriptPreviewService {
   }
 
   /** Shows what a new script would decide about some pending messages of a queue. */
-  void preview(
-      String name,
-      String script,
-      boolean isRestricted,
-      CompletableFuture<Result<ScriptPreview.Sample>> answer) {
-    QueueDescriptor queue = catalogue.find(name);
+  CompletionStage<Result<ScriptPreview.Sample>> preview(
+      String name, String script, boolean isRestricted) {
+    QueueDescriptor queue = group.catalogue().queues().find(name);
     if (queue == null) {
-      answer.complete(Result.rejected(new Rejection.QueueNotFound(name)));
-    } else {
-      CompletableFuture<Void> _ =
-          group
-              .<Sample>ask(queries -> sample(queries, queue.id()))
-              .thenAccept(
-                  result -> {
-                    switch (result) {
-                      case Result.Accepted<Sample>(var sample) ->
-                          read(queue, sample, script, isRestricted, answer);
-                      case Result.Rejected<Sample>(var reason) ->
-                          answer.complete(Result.rejected(reason));
-                    }
-                  });
+      return Result.completed(new Rejection.QueueNotFound(name));
     }
+    return Result.then(
+        group.<Sample>ask(queries -> sample(queries, queue.id())),
+        sample ->
+            contentsOf(queue.id(), sample)
+                .thenComposeAsync(
+                    read ->
+                        Result.flatten(
+                            read.map(
+                                contents -> run(queue, sample, contents, script, isRestricted))),
+                    executor));
   }
 
-  private void read(
-      QueueDescriptor queue,
-      Sample sample,
-      String script,
-      boolean isRestricted,
-      CompletableFuture<Result<ScriptPreview.Sample>> answer) {
-    CompletableFuture<Void> _ =
-        group
-            .contents(
-                new MessageSelection(
-                    queue.id(),
-                    sample.messages().stream().map(MessageView::message).toList(),
-                    /* hasFailures= */ false,
-                    /* hasBodies= */ false,
-                    PREVIEW_BYTES_MAX))
-            .thenAcceptAsync(
-                result -> {
-                  switch (result) {
-                    case Result.Accepted<List<Optional<StoredMessage>>>(var read) ->
-                        preview(queue, sample, read, script, isRestricted, answer);
-                    case Result.Rejected<List<Optional<StoredMessage>>>(var reason) ->
-                        answer.complete(Result.rejected(reason));
-                  }
-                },
-                executor);
+  private CompletionStage<Result<List<Optional<StoredMessage>>>> contentsOf(
+      QueueId queue, Sample sample) {
+    return group.contents(
+        new MessageSelection(
+            queue,
+            sample.messages().stream().map(MessageView::message).toList(),
+            /* hasFailures= */ false,
+            /* hasBodies= */ false,
+            PREVIEW_BYTES_MAX));
   }
 
-  private void preview(
+  private CompletionStage<Result<ScriptPreview.Sample>> run(
       QueueDescriptor queue,
       Sample sample,
       List<Optional<StoredMessage>> contents,
       String script,
-      boolean isRestricted,
-      CompletableFuture<Result<ScriptPreview.Sample>> answer) {
+      boolean isRestricted) {
     EnqueueHook hook =
         input -> new HookResult.Decided<>(EnqueueHookOutput.withoutScript(input.fallbackTenant()));
     if (!script.isEmpty()) {
-      HookCompiler permitted = isRestricted ? compiler.restrictedTo(queue.name()) : compiler;
-      switch (permitted.compileOnEnqueue(script)) {
+      HookCompiler compiler = group.catalogue().compiler();
+      switch ((isRestricted ? compiler.restrictedTo(queue.name()) : compiler)
+          .compileOnEnqueue(script)) {
         case Compiled.Hook<EnqueueHook>(var compiled) -> hook = compiled;
         case Compiled.Refused<EnqueueHook>(var reason) -> {
-          answer.complete(
-              Result.rejected(new Rejection.InvalidArgument("on_enqueue_script", reason)));
-          return;
+          return Result.completed(new Rejection.InvalidArgument("on_enqueue_script", reason));
         }
       }
     }
-    new Preview(queue, sample, contents, hook, answer).run();
+    Preview preview = new Preview(queue, sample, contents, hook);
+    preview.run();
+    return preview.answer;
   }
 
   /**
@@ -163,7 +137,8 @@ final class ScriptPreviewService {
     private final Sample sample;
     private final List<Optional<StoredMessage>> contents;
     private final EnqueueHook hook;
-    private final CompletableFuture<Result<ScriptPreview.Sample>> answer;
+    private final CompletableFuture<Result<ScriptPreview.Sample>> answer =
+        new CompletableFuture<>();
     private final List<ScriptPreview> previews = new ArrayList<>();
     private int next;
     private int overruns;
@@ -172,13 +147,11 @@ final class ScriptPreviewService {
         QueueDescriptor queue,
         Sample sample,
         List<Optional<StoredMessage>> contents,
-        EnqueueHook hook,
-        CompletableFuture<Result<ScriptPreview.Sample>> answer) {
+        EnqueueHook hook) {
       this.queue = queue;
       this.sample = sample;
       this.contents = contents;
       this.hook = hook;
-      this.answer = answer;
     }
 
     @Override

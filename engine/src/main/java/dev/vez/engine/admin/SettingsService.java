@@ -23,7 +23,6 @@ import dev.vez.engine.hooks.ScriptRunner;
 import dev.vez.ports.api.NewQueue;
 import dev.vez.ports.api.ScriptStatus;
 import dev.vez.ports.api.SettingsAdmin;
-import dev.vez.ports.hooks.HookCompiler;
 import dev.vez.ports.result.Done;
 import dev.vez.ports.result.Rejection;
 import dev.vez.ports.result.Result;
@@ -71,13 +70,12 @@ public final class SettingsService implements SettingsAdmin {
   /**
    * @param executor may compile and run scripts
    */
-  SettingsService(
+  public SettingsService(
       AdminCalls calls,
       QueueRuntime group,
       Supplier<GroupCoordinator> coordinator,
       RequestLimits limits,
       ConfigLimits configLimits,
-      HookCompiler compiler,
       ScriptRunner scripts,
       Executor executor) {
     this.calls = calls;
@@ -87,7 +85,7 @@ public final class SettingsService implements SettingsAdmin {
     this.config = group.catalogue().config();
     this.checks = new RequestValidator(limits);
     this.configLimits = configLimits;
-    this.scriptCheck = new ScriptCheck(compiler, scripts);
+    this.scriptCheck = new ScriptCheck(group.catalogue().compiler(), scripts);
     this.scripts = scripts;
     this.memoryLimit = new QueueMemoryLimit(queues, limits.queueBytesMax());
     this.executor = executor;

@@ -35,7 +35,7 @@ public final class AdminCalls {
     Rejection reason = refusal == null ? problem : refusal;
     if (reason != null) {
       leave();
-      return CompletableFuture.completedFuture(Result.rejected(reason));
+      return Result.completed(reason);
     }
     CompletableFuture<Result<T>> answer = new CompletableFuture<>();
     CompletableFuture<Result<T>> reply = new CompletableFuture<>();

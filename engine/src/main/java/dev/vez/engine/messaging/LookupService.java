@@ -56,7 +56,7 @@ final class LookupService {
     Client holder = queue.client().part(request.isBound() ? request.tenant() : "");
     int units = request.isBound() ? BOUND_UNITS : 1;
     if (!calls.take(holder, units)) {
-      return CompletableFuture.completedFuture(Result.rejected(calls.exceeded()));
+      return Result.completed(calls.exceeded());
     }
     Call call =
         new Call(

@@ -60,7 +60,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
@@ -457,6 +456,6 @@ public final class MessagingService implements Messaging, HookEffectHandler {
   }
 
   private static <T> CompletionStage<Result<T>> rejected(Rejection reason) {
-    return CompletableFuture.completedFuture(Result.rejected(reason));
+    return Result.completed(reason);
   }
 }

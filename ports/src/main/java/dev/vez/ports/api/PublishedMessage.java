@@ -19,11 +19,6 @@ public record PublishedMessage(MessageId id, Status status, String uniqueKey) {
     REPLACED
   }
 
-  /** A new message without a unique key. */
-  public PublishedMessage(MessageId id) {
-    this(id, Status.CREATED, "");
-  }
-
   /** Returns this result for another message. A key that is the ID changes with the ID. */
   public PublishedMessage as(MessageId other, Status newStatus) {
     return new PublishedMessage(

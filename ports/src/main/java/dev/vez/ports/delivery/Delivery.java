@@ -47,36 +47,6 @@ public record Delivery(
     @Nullable BatchKey batch,
     int bytes) {
 
-  /** Creates the delivery of a message without a unique key or a batch, and computes its size. */
-  public Delivery(
-      String queue,
-      LeaseId lease,
-      String tenant,
-      MessageMetadata message,
-      MessageContent content,
-      long leasedAtMillis,
-      long leaseMillis,
-      boolean isTimed,
-      boolean isLastAttempt,
-      Settings settings) {
-    this(
-        queue,
-        lease,
-        tenant,
-        message,
-        content,
-        leasedAtMillis,
-        leaseMillis,
-        isTimed,
-        isLastAttempt,
-        /* maxAttempts= */ 0,
-        settings,
-        /* firstLeaseMillis= */ 0,
-        /* uniqueKey= */ "",
-        /* progress= */ Bytes.EMPTY,
-        /* batch= */ null);
-  }
-
   /** Creates a delivery and computes its size. */
   public Delivery(
       String queue,

@@ -255,7 +255,10 @@ final class MessagingMutants {
 
   private static Result<List<Result<PublishedMessage>>> published(PublishInput input) {
     return Result.accepted(
-        List.of(Result.accepted(new PublishedMessage(new MessageId(1, numberOf(input))))));
+        List.of(
+            Result.accepted(
+                new PublishedMessage(
+                    new MessageId(1, numberOf(input)), PublishedMessage.Status.CREATED, ""))));
   }
 
   private static Result<List<Result<Settled>>> applied() {

@@ -113,7 +113,8 @@ final class CheckedPublishes {
             ? answer.id().toString()
             : options.uniqueKey();
     if (logged == null) {
-      return key.isEmpty() && answer.equals(new PublishedMessage(answer.id()));
+      return key.isEmpty()
+          && answer.equals(new PublishedMessage(answer.id(), PublishedMessage.Status.CREATED, ""));
     }
     boolean isStored = logged.isStored() && answer.id().equals(logged.own().message());
     return answer.uniqueKey().equals(key)

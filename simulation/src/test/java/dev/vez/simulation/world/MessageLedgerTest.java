@@ -38,7 +38,18 @@ class MessageLedgerTest {
   private static final long DEADLINE_MICROS = 1_000_000;
   private static final LeaseRecord LEASED =
       new LeaseRecord(
-          QUEUE, LEASE, "key", POSITION, MESSAGE, new ConsumerId(1, 1), DEADLINE_MICROS);
+          QUEUE,
+          LEASE,
+          "key",
+          POSITION,
+          MESSAGE,
+          new ConsumerId(1, 1),
+          DEADLINE_MICROS,
+          LeaseRecord.State.ACTIVE,
+          0,
+          0,
+          LeaseRecord.Fate.KEPT,
+          LeaseRecord.NOT_STOPPED);
 
   private final MessageLedger ledger = new MessageLedger(new RecordImage());
 

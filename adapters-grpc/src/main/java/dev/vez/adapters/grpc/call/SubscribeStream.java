@@ -10,7 +10,6 @@ import dev.vez.adapters.grpc.codec.WireTypes;
 import dev.vez.domain.id.LeaseId;
 import dev.vez.domain.message.LeasedMessage;
 import dev.vez.ports.api.Messaging;
-import dev.vez.ports.delivery.SettleInput;
 import dev.vez.ports.delivery.Settled;
 import dev.vez.ports.delivery.Subscription;
 import dev.vez.ports.result.Rejection.InvalidArgument;
@@ -25,7 +24,6 @@ import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import java.util.Comparator;
 import java.util.NavigableSet;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ConcurrentSkipListSet;
 import org.jspecify.annotations.Nullable;
@@ -162,12 +160,9 @@ public final class SubscribeStream extends DeliveryStream<SubscribeRequest, Subs
     settling.execute(
         settling.add(settle.getSequence(), arrived),
         () ->
-            switch (SettleCodec.input(
-                opened, settle, arrived.encoded(), /* isFromStream= */ true)) {
-              case Result.Accepted<SettleInput>(var input) -> current.settle(input);
-              case Result.Rejected<SettleInput>(var reason) ->
-                  CompletableFuture.completedFuture(Result.rejected(reason));
-            });
+            Result.flatten(
+                SettleCodec.input(opened, settle, arrived.encoded(), /* isFromStream= */ true)
+                    .map(current::settle)));
   }
 
   @Override

@@ -15,7 +15,6 @@ import dev.vez.protos.vez.v1.Permission;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /** Converts API keys and their permissions between protobuf messages and the API port. */
@@ -91,7 +90,6 @@ public final class ApiKeyCodec {
   }
 
   private static CompletionStage<Result<Done>> invalid(String problem) {
-    return CompletableFuture.completedFuture(
-        Result.rejected(new Rejection.InvalidArgument("permissions", problem)));
+    return Result.completed(new Rejection.InvalidArgument("permissions", problem));
   }
 }

@@ -31,7 +31,6 @@ import dev.vez.protos.vez.v1.RetryMessagesResponse;
 import dev.vez.protos.vez.v1.StopJobRequest;
 import dev.vez.protos.vez.v1.StopJobResponse;
 import dev.vez.protos.vez.v1.VezAdminGrpc;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /** The methods of {@code vez.v1.VezAdmin} that manage jobs, batches and schedules. */
@@ -163,7 +162,6 @@ final class RepairMethods {
   }
 
   private static CompletionStage<Result<Done>> invalid(String field, String problem) {
-    return CompletableFuture.completedFuture(
-        Result.rejected(new Rejection.InvalidArgument(field, problem)));
+    return Result.completed(new Rejection.InvalidArgument(field, problem));
   }
 }

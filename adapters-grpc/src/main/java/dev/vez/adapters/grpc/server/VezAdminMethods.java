@@ -299,11 +299,10 @@ final class VezAdminMethods {
   private CompletionStage<Result<SettingsAdmin.Page>> listSettings(
       ListSettingsRequest request, CallScope by) {
     if (request.getOnlyLimits() && !request.getQueue().isEmpty()) {
-      return CompletableFuture.completedFuture(
-          Result.rejected(
-              new Rejection.InvalidArgument(
-                  "only_limits",
-                  "Cannot be combined with queue, because shared limits do not belong to a queue")));
+      return Result.completed(
+          new Rejection.InvalidArgument(
+              "only_limits",
+              "Cannot be combined with queue, because shared limits do not belong to a queue"));
     }
     return by.settings()
         .list(

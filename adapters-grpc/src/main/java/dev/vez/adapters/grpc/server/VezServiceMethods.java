@@ -176,17 +176,12 @@ final class VezServiceMethods {
       Understood<SettleRequest> arrived, CallScope by) {
     SettleRequest request = arrived.request();
     long sequence = request.getSequence();
-    return switch (SettleCodec.input(
-        request.getQueue(), request, arrived.encoded(), /* isFromStream= */ false)) {
-      case Result.Accepted<SettleInput>(var input) ->
-          by.messaging()
-              .settle(input)
-              .thenApply(
-                  result ->
-                      result.map(
-                          results -> SettleCodec.response(sequence, Result.accepted(results))));
-      case Result.Rejected<SettleInput>(var reason) ->
-          CompletableFuture.completedFuture(Result.rejected(reason));
-    };
+    Result<SettleInput> input =
+        SettleCodec.input(
+            request.getQueue(), request, arrived.encoded(), /* isFromStream= */ false);
+    return Result.flatten(input.map(valid -> by.messaging().settle(valid)))
+        .thenApply(
+            result ->
+                result.map(results -> SettleCodec.response(sequence, Result.accepted(results))));
   }
 }

@@ -5,7 +5,6 @@ import dev.vez.engine.catalogue.MemberView;
 import dev.vez.engine.group.GroupStatus;
 import dev.vez.ports.result.Rejection;
 import dev.vez.ports.result.Result;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 
@@ -78,8 +77,6 @@ public final class LeaderDirectory {
 
   /** Executes a call if this node is the leader. Otherwise, rejects it and names the leader. */
   public <T> CompletionStage<Result<T>> ifHere(Supplier<CompletionStage<Result<T>>> call) {
-    return isHere()
-        ? hinted(call.get())
-        : CompletableFuture.completedFuture(Result.rejected(Rejection.NotLeader.of(hint())));
+    return isHere() ? hinted(call.get()) : Result.completed(Rejection.NotLeader.of(hint()));
   }
 }

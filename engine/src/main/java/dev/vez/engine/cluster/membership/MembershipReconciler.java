@@ -8,7 +8,6 @@ import dev.vez.engine.cluster.leadership.RaftAdminClient;
 import dev.vez.engine.cluster.peer.ClusterSetup;
 import dev.vez.engine.cluster.peer.NodeState;
 import dev.vez.engine.delivery.QueueRuntime;
-import dev.vez.engine.upgrade.MachineVersionUpgrader;
 import dev.vez.ports.consensus.ChangeResult;
 import dev.vez.ports.consensus.GroupView;
 import dev.vez.ports.consensus.SnapshotCopy;

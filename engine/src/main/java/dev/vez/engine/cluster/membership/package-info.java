@@ -1,4 +1,4 @@
-/** Joining and leaving the cluster, and the placement of replicas. */
+/** Joining and leaving the cluster, the placement of replicas, and upgrades. */
 @NullMarked
 package dev.vez.engine.cluster.membership;
 

@@ -9,7 +9,6 @@ import dev.vez.ports.peers.PeerTransport.Lane;
 import dev.vez.ports.peers.PeerWatch;
 import dev.vez.ports.result.Rejection;
 import dev.vez.ports.result.Result;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -72,7 +71,7 @@ public final class PeerClient {
       Function<PeerReply, @Nullable T> reader) {
     String address = addressOf(node);
     return address.isEmpty()
-        ? CompletableFuture.completedFuture(Result.rejected(new Rejection.LeaderUnknown()))
+        ? Result.completed(new Rejection.LeaderUnknown())
         : peers
             .ask(address, Lane.ENGINE, PeerCodec.encode(question.build()), limitMillis)
             .thenApply(answer -> result(answer, reader));

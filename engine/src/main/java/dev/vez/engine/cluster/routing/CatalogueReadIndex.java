@@ -104,7 +104,7 @@ public final class CatalogueReadIndex {
       LeaderDirectory leaders, PeerClient peerClient) {
     long leader = leaders.known();
     return leader == LeaderDirectory.NOBODY || leader == leaders.nodeId()
-        ? CompletableFuture.completedFuture(Result.rejected(new Rejection.LeaderUnknown()))
+        ? Result.completed(new Rejection.LeaderUnknown())
         : peerClient.ask(
             leader,
             peerClient.question().setCatalogueIndex(CatalogueIndexRequest.getDefaultInstance()),

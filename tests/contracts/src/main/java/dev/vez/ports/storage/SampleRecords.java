@@ -353,7 +353,12 @@ public final class SampleRecords {
             new MessageMetadata(
                 new MessageId(-1, -1), MessagePosition.NONE, 1, List.of(), 0, -1, -1, -1),
             new ConsumerId(Long.MAX_VALUE, Long.MAX_VALUE),
-            Long.MAX_VALUE),
+            Long.MAX_VALUE,
+            LeaseRecord.State.ACTIVE,
+            0,
+            0,
+            LeaseRecord.Fate.KEPT,
+            LeaseRecord.NOT_STOPPED),
         new ConsumerRecord(
             last, new ConsumerId(1, Long.MAX_VALUE), 0, 0, LeaseId.NONE, RingPosition.NONE),
         new DigestRecord(QueueId.NONE, Digest.ZERO),
@@ -595,7 +600,12 @@ public final class SampleRecords {
         new MessagePosition(23, 24),
         info(new MessagePosition(25, 26)),
         new ConsumerId(27, 28),
-        1_700_000_030_123_456L);
+        1_700_000_030_123_456L,
+        LeaseRecord.State.ACTIVE,
+        0,
+        0,
+        LeaseRecord.Fate.KEPT,
+        LeaseRecord.NOT_STOPPED);
   }
 
   public static ConsumerRecord consumer(QueueId queue, ConsumerId id) {

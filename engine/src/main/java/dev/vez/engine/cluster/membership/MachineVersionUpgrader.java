@@ -1,4 +1,4 @@
-package dev.vez.engine.upgrade;
+package dev.vez.engine.cluster.membership;
 
 import dev.vez.engine.cluster.peer.NodeState;
 import dev.vez.engine.delivery.QueueRuntime;
