@@ -22,6 +22,7 @@ import dev.vez.protos.vez.v1.VezAdminGrpc;
 import dev.vez.systemtests.harness.Broker;
 import dev.vez.systemtests.harness.Brokers;
 import dev.vez.systemtests.harness.Cluster;
+import dev.vez.systemtests.harness.Folders;
 import dev.vez.systemtests.harness.NewQueue;
 import dev.vez.systemtests.harness.TestClient;
 import java.io.File;
@@ -159,8 +160,10 @@ final class BackupIT {
       CompletableFuture<Invocation> interrupted = backUpSlowly(other, backups);
       Conditions.await(() -> bytesIn(backups) > 0);
       leader.kill();
-      assertThat(join(interrupted).code()).isNotZero();
-      assertThat(list(backups)).isEmpty();
+      assertThat(join(interrupted).code()).as("continues with the new leader").isZero();
+      assertThat(vez("backup", "verify", backups))
+          .isEqualTo(new Invocation(0, "1 backup is intact\n", ""));
+      Folders.delete(backups);
       cluster.awaitLeader();
 
       beganNanos = System.nanoTime();
