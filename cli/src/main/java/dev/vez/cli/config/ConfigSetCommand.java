@@ -63,8 +63,8 @@ final class ConfigSetCommand extends BrokerCommand {
   }
 
   /**
-   * The broker takes {@code throttle.A/B} for the shared limit {@code A/B}, as Fila does. But if
-   * {@code A} is a queue, the user almost certainly means its tenant.
+   * The broker interprets {@code throttle.A/B} as the shared limit {@code A/B}, as Fila does. But
+   * if {@code A} is a queue, the user almost certainly means its tenant.
    */
   private void rejectRateOfTenant(BrokerSession session) {
     Matcher parts = THROTTLE_WITH_SLASH.matcher(key);

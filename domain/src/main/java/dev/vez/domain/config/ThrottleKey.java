@@ -17,7 +17,9 @@ public final class ThrottleKey {
     return PREFIX + limit.key();
   }
 
-  /** Returns the shared limit of a key, whose name may be invalid, or null for any other key. */
+  /**
+   * Returns the shared limit that a throttle key names, without validating it; null for other keys.
+   */
   public static @Nullable Target limitOf(String key) {
     return key.startsWith(PREFIX) ? Target.ofLimit(key.substring(PREFIX.length())) : null;
   }

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * @param next cursor of the first message that was not examined yet
  * @param nextMicros log time in microseconds before which it does not continue
  * @param changed number of messages that it has changed, moved or removed
- * @param isFinished whether it has examined all messages
+ * @param isFinished whether it has ended
  * @param startMicros log time in microseconds at which it started
  */
 public record Sweep(

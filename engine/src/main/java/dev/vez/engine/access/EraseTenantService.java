@@ -15,7 +15,7 @@ import java.util.concurrent.CompletionStage;
 /**
  * Revokes the API keys of a tenant, and then removes its records from one Raft group.
  *
- * @param apiKeys checks the caller's permissions, and so does {@code maintenance}
+ * <p>Both {@code apiKeys} and {@code maintenance} check the caller's permissions.
  */
 record EraseTenantService(GroupId group, ApiKeyAdmin apiKeys, QueueMaintenance maintenance)
     implements EraseTenantUseCase {

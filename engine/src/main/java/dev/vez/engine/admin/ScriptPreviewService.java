@@ -114,8 +114,8 @@ final class ScriptPreviewService {
         input -> new HookResult.Decided<>(EnqueueHookOutput.withoutScript(input.fallbackTenant()));
     if (!script.isEmpty()) {
       HookCompiler compiler = group.catalogue().compiler();
-      switch ((isRestricted ? compiler.restrictedTo(queue.name()) : compiler)
-          .compileOnEnqueue(script)) {
+      HookCompiler permitted = isRestricted ? compiler.restrictedTo(queue.name()) : compiler;
+      switch (permitted.compileOnEnqueue(script)) {
         case Compiled.Hook<EnqueueHook>(var compiled) -> hook = compiled;
         case Compiled.Refused<EnqueueHook>(var reason) -> {
           return Result.completed(new Rejection.InvalidArgument("on_enqueue_script", reason));

@@ -71,7 +71,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Runs the queue state machine in a {@link ReplicatedStateMachine}, and executes its effects: it
- * delivers messages to consumers, publishes the catalogue, and has hooks run. May be called by any
+ * delivers messages to consumers, publishes the catalogue, and triggers hooks. May be called by any
  * thread; never blocks.
  */
 public final class QueueRuntime {

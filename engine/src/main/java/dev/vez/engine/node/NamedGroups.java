@@ -153,7 +153,7 @@ final class NamedGroups {
     return replica == null ? null : replica.services();
   }
 
-  /** Returns the services of this node's groups, those of {@code default} first. */
+  /** Returns the services of each local replica, starting with the {@code default} group. */
   List<GroupServices> groupServices() {
     return Stream.concat(
             Stream.of(ofDefault), replicas.all().stream().map(NamedGroupSupervisor::services))

@@ -244,7 +244,7 @@ public final class Node {
     return Optional.ofNullable(groups.services(group.number()));
   }
 
-  /** The services of all groups, those of {@code default} first. */
+  /** Returns the services of each local replica, starting with the {@code default} group. */
   public List<GroupServices> groupServices() {
     return groups.groupServices();
   }

@@ -24,7 +24,7 @@ public final class QueueSweeps {
     }
   }
 
-  /** Returns the last purge, retry and redrive, as far as they exist. */
+  /** Returns the most recent sweep of each kind. Omits kinds that have never run. */
   public List<Sweep> all() {
     return Stream.of(purge, retry, redrive).flatMap(Stream::ofNullable).toList();
   }

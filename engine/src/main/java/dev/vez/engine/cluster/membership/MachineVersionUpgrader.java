@@ -32,8 +32,8 @@ public final class MachineVersionUpgrader {
   }
 
   /**
-   * Checks once, on the leader of a cluster. A node that does not answer may support no more than
-   * the current version.
+   * Checks once, on the leader of a cluster. Does nothing unless every node has answered, because
+   * an unreachable node may run an older release.
    *
    * @param nodes the IDs of all nodes
    * @param states the states of the nodes that have answered, by node ID
@@ -53,8 +53,8 @@ public final class MachineVersionUpgrader {
   }
 
   /**
-   * Upgrades a standalone broker, now or when the hold ends. Logs a hold, because a standalone
-   * broker has no cluster status to report it.
+   * Upgrades a standalone broker, now or when the hold ends. Logs a warning if the upgrade is held,
+   * because a standalone broker has no cluster status to report it.
    *
    * @param newest the newest machine version that this node supports
    */

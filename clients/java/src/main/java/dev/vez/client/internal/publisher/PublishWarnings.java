@@ -15,8 +15,8 @@ public final class PublishWarnings {
   private long nextStallNanos = System.nanoTime();
 
   /**
-   * Logs that a message has failed, because the client cannot tell whether the program will look at
-   * the result. Logs one message every 10 seconds, and counts the others.
+   * Logs a failed publish, because the application may never check its result. Logs at most one
+   * warning every 10 seconds, with the number of suppressed ones.
    */
   synchronized void publishFailed(String queue, Throwable failure) {
     long now = System.nanoTime();
