@@ -35,6 +35,11 @@ LEASE_LOST: ErrorReason
 LEASE_NOT_FOUND: ErrorReason
 LIMIT_REACHED: ErrorReason
 MESSAGE_NOT_FOUND: ErrorReason
+NACK_RESULT_DEAD: NackResult
+NACK_RESULT_DROPPED: NackResult
+NACK_RESULT_POSTPONED: NackResult
+NACK_RESULT_RETRYING: NackResult
+NACK_RESULT_UNSPECIFIED: NackResult
 NODE_BEHIND: ErrorReason
 NODE_FAILED: ErrorReason
 NOT_LEADER: ErrorReason
@@ -132,8 +137,14 @@ class CloseBatchResponse(_message.Message):
     __slots__ = []
     def __init__(self) -> None: ...
 
+class Decline(_message.Message):
+    __slots__ = ["unknown_type"]
+    UNKNOWN_TYPE_FIELD_NUMBER: _ClassVar[int]
+    unknown_type: bool
+    def __init__(self, unknown_type: bool = ...) -> None: ...
+
 class Delivery(_message.Message):
-    __slots__ = ["batch", "client_deadline_ms", "counts", "deadline_ms", "first_delivery_ms", "keeps_result", "last_attempt", "lease_id", "lease_ms", "max_attempts", "message", "progress", "run", "timed", "timeout_ms", "unique_key", "visibility_timeout_ms"]
+    __slots__ = ["batch", "client_deadline_ms", "counts", "deadline_ms", "first_delivery_ms", "keeps_result", "last_attempt", "lease_id", "lease_ms", "losses", "max_attempts", "message", "progress", "run", "timed", "timeout_ms", "unique_key", "visibility_timeout_ms"]
     BATCH_FIELD_NUMBER: _ClassVar[int]
     CLIENT_DEADLINE_MS_FIELD_NUMBER: _ClassVar[int]
     COUNTS_FIELD_NUMBER: _ClassVar[int]
@@ -143,6 +154,7 @@ class Delivery(_message.Message):
     LAST_ATTEMPT_FIELD_NUMBER: _ClassVar[int]
     LEASE_ID_FIELD_NUMBER: _ClassVar[int]
     LEASE_MS_FIELD_NUMBER: _ClassVar[int]
+    LOSSES_FIELD_NUMBER: _ClassVar[int]
     MAX_ATTEMPTS_FIELD_NUMBER: _ClassVar[int]
     MESSAGE_FIELD_NUMBER: _ClassVar[int]
     PROGRESS_FIELD_NUMBER: _ClassVar[int]
@@ -160,6 +172,7 @@ class Delivery(_message.Message):
     last_attempt: bool
     lease_id: bytes
     lease_ms: int
+    losses: int
     max_attempts: int
     message: _message_pb2.Message
     progress: bytes
@@ -168,7 +181,7 @@ class Delivery(_message.Message):
     timeout_ms: int
     unique_key: str
     visibility_timeout_ms: int
-    def __init__(self, lease_id: _Optional[bytes] = ..., message: _Optional[_Union[_message_pb2.Message, _Mapping]] = ..., lease_ms: _Optional[int] = ..., visibility_timeout_ms: _Optional[int] = ..., client_deadline_ms: _Optional[int] = ..., deadline_ms: _Optional[int] = ..., timed: bool = ..., timeout_ms: _Optional[int] = ..., last_attempt: bool = ..., max_attempts: _Optional[int] = ..., first_delivery_ms: _Optional[int] = ..., unique_key: _Optional[str] = ..., batch: _Optional[_Union[BatchRef, _Mapping]] = ..., run: _Optional[_Union[ScheduledRun, _Mapping]] = ..., keeps_result: bool = ..., progress: _Optional[bytes] = ..., counts: _Optional[_Union[BatchCounts, _Mapping]] = ...) -> None: ...
+    def __init__(self, lease_id: _Optional[bytes] = ..., message: _Optional[_Union[_message_pb2.Message, _Mapping]] = ..., lease_ms: _Optional[int] = ..., visibility_timeout_ms: _Optional[int] = ..., client_deadline_ms: _Optional[int] = ..., deadline_ms: _Optional[int] = ..., timed: bool = ..., timeout_ms: _Optional[int] = ..., last_attempt: bool = ..., max_attempts: _Optional[int] = ..., losses: _Optional[int] = ..., first_delivery_ms: _Optional[int] = ..., unique_key: _Optional[str] = ..., batch: _Optional[_Union[BatchRef, _Mapping]] = ..., run: _Optional[_Union[ScheduledRun, _Mapping]] = ..., keeps_result: bool = ..., progress: _Optional[bytes] = ..., counts: _Optional[_Union[BatchCounts, _Mapping]] = ...) -> None: ...
 
 class Done(_message.Message):
     __slots__ = ["lease_id", "publish", "result", "used", "worked_ms"]
@@ -204,18 +217,20 @@ class Extend(_message.Message):
     def __init__(self, lease_id: _Optional[bytes] = ..., duration_ms: _Optional[int] = ..., exact: bool = ..., progress: _Optional[bytes] = ...) -> None: ...
 
 class Failure(_message.Message):
-    __slots__ = ["code", "leader_address", "message", "reason", "retry_after_ms"]
+    __slots__ = ["code", "leader_address", "message", "reason", "retry_after_ms", "retryable"]
     CODE_FIELD_NUMBER: _ClassVar[int]
     LEADER_ADDRESS_FIELD_NUMBER: _ClassVar[int]
     MESSAGE_FIELD_NUMBER: _ClassVar[int]
     REASON_FIELD_NUMBER: _ClassVar[int]
+    RETRYABLE_FIELD_NUMBER: _ClassVar[int]
     RETRY_AFTER_MS_FIELD_NUMBER: _ClassVar[int]
     code: int
     leader_address: str
     message: str
     reason: str
     retry_after_ms: int
-    def __init__(self, code: _Optional[int] = ..., reason: _Optional[str] = ..., message: _Optional[str] = ..., retry_after_ms: _Optional[int] = ..., leader_address: _Optional[str] = ...) -> None: ...
+    retryable: bool
+    def __init__(self, code: _Optional[int] = ..., reason: _Optional[str] = ..., message: _Optional[str] = ..., retry_after_ms: _Optional[int] = ..., leader_address: _Optional[str] = ..., retryable: bool = ...) -> None: ...
 
 class FindGroupsRequest(_message.Message):
     __slots__ = ["queues"]
@@ -274,7 +289,7 @@ class LookupResponse(_message.Message):
     def __init__(self, state: _Optional[_Union[JobState, str]] = ..., message_id: _Optional[str] = ..., attempts: _Optional[int] = ..., due_in_ms: _Optional[int] = ..., progress: _Optional[bytes] = ..., result: _Optional[bytes] = ..., error: _Optional[str] = ..., counts: _Optional[_Union[BatchCounts, _Mapping]] = ..., closed: bool = ..., repeat: _Optional[_Union[Repeat, _Mapping]] = ..., next_run_ms: _Optional[int] = ..., last_run_ms: _Optional[int] = ..., skipped_runs: _Optional[int] = ..., paused: bool = ...) -> None: ...
 
 class Nack(_message.Message):
-    __slots__ = ["error", "lease_id", "pause", "permanent", "retry_after", "snooze", "stack_trace", "used", "worked_ms"]
+    __slots__ = ["abandoned", "decline", "error", "job_type", "lease_id", "pause", "permanent", "retry_after", "snooze", "stack_trace", "used", "worked_ms"]
     class UsedEntry(_message.Message):
         __slots__ = ["key", "value"]
         KEY_FIELD_NUMBER: _ClassVar[int]
@@ -282,7 +297,10 @@ class Nack(_message.Message):
         key: str
         value: int
         def __init__(self, key: _Optional[str] = ..., value: _Optional[int] = ...) -> None: ...
+    ABANDONED_FIELD_NUMBER: _ClassVar[int]
+    DECLINE_FIELD_NUMBER: _ClassVar[int]
     ERROR_FIELD_NUMBER: _ClassVar[int]
+    JOB_TYPE_FIELD_NUMBER: _ClassVar[int]
     LEASE_ID_FIELD_NUMBER: _ClassVar[int]
     PAUSE_FIELD_NUMBER: _ClassVar[int]
     PERMANENT_FIELD_NUMBER: _ClassVar[int]
@@ -291,7 +309,10 @@ class Nack(_message.Message):
     STACK_TRACE_FIELD_NUMBER: _ClassVar[int]
     USED_FIELD_NUMBER: _ClassVar[int]
     WORKED_MS_FIELD_NUMBER: _ClassVar[int]
+    abandoned: bool
+    decline: Decline
     error: str
+    job_type: str
     lease_id: bytes
     pause: Pause
     permanent: Permanent
@@ -300,7 +321,7 @@ class Nack(_message.Message):
     stack_trace: str
     used: _containers.ScalarMap[str, int]
     worked_ms: int
-    def __init__(self, lease_id: _Optional[bytes] = ..., error: _Optional[str] = ..., worked_ms: _Optional[int] = ..., used: _Optional[_Mapping[str, int]] = ..., retry_after: _Optional[_Union[RetryAfter, _Mapping]] = ..., snooze: _Optional[_Union[Snooze, _Mapping]] = ..., permanent: _Optional[_Union[Permanent, _Mapping]] = ..., pause: _Optional[_Union[Pause, _Mapping]] = ..., stack_trace: _Optional[str] = ...) -> None: ...
+    def __init__(self, lease_id: _Optional[bytes] = ..., error: _Optional[str] = ..., worked_ms: _Optional[int] = ..., used: _Optional[_Mapping[str, int]] = ..., retry_after: _Optional[_Union[RetryAfter, _Mapping]] = ..., snooze: _Optional[_Union[Snooze, _Mapping]] = ..., permanent: _Optional[_Union[Permanent, _Mapping]] = ..., pause: _Optional[_Union[Pause, _Mapping]] = ..., decline: _Optional[_Union[Decline, _Mapping]] = ..., stack_trace: _Optional[str] = ..., abandoned: bool = ..., job_type: _Optional[str] = ...) -> None: ...
 
 class NewMessage(_message.Message):
     __slots__ = ["batch", "batch_timeout_ms", "delay_ms", "headers", "id_as_key", "idempotency_key", "keep_ms", "lane", "limits", "max_delay_ms", "on_conflict", "payload", "repeat", "tenant", "ttl_ms", "type", "unique_key"]
@@ -485,16 +506,18 @@ class SettleRequest(_message.Message):
     def __init__(self, sequence: _Optional[int] = ..., acks: _Optional[_Iterable[bytes]] = ..., nacks: _Optional[_Iterable[_Union[Nack, _Mapping]]] = ..., extends: _Optional[_Iterable[_Union[Extend, _Mapping]]] = ..., done: _Optional[_Iterable[_Union[Done, _Mapping]]] = ..., queue: _Optional[str] = ..., releases: _Optional[_Iterable[bytes]] = ...) -> None: ...
 
 class SettleResponse(_message.Message):
-    __slots__ = ["failure", "failures", "results", "sequence"]
+    __slots__ = ["failure", "failures", "nack_results", "results", "sequence"]
     FAILURES_FIELD_NUMBER: _ClassVar[int]
     FAILURE_FIELD_NUMBER: _ClassVar[int]
+    NACK_RESULTS_FIELD_NUMBER: _ClassVar[int]
     RESULTS_FIELD_NUMBER: _ClassVar[int]
     SEQUENCE_FIELD_NUMBER: _ClassVar[int]
     failure: Failure
     failures: _containers.RepeatedCompositeFieldContainer[SettleFailure]
+    nack_results: _containers.RepeatedScalarFieldContainer[NackResult]
     results: _containers.RepeatedScalarFieldContainer[SettleStatus]
     sequence: int
-    def __init__(self, sequence: _Optional[int] = ..., results: _Optional[_Iterable[_Union[SettleStatus, str]]] = ..., failures: _Optional[_Iterable[_Union[SettleFailure, _Mapping]]] = ..., failure: _Optional[_Union[Failure, _Mapping]] = ...) -> None: ...
+    def __init__(self, sequence: _Optional[int] = ..., results: _Optional[_Iterable[_Union[SettleStatus, str]]] = ..., failures: _Optional[_Iterable[_Union[SettleFailure, _Mapping]]] = ..., failure: _Optional[_Union[Failure, _Mapping]] = ..., nack_results: _Optional[_Iterable[_Union[NackResult, str]]] = ...) -> None: ...
 
 class Snooze(_message.Message):
     __slots__ = ["delay_ms"]
@@ -511,18 +534,20 @@ class SubscribeOpen(_message.Message):
     def __init__(self, queue: _Optional[str] = ..., worker: _Optional[_Union[WorkerInfo, _Mapping]] = ...) -> None: ...
 
 class SubscribeRequest(_message.Message):
-    __slots__ = ["client_time_ms", "credit", "open", "settle", "started"]
+    __slots__ = ["abandoned_handlers", "client_time_ms", "credit", "open", "settle", "started"]
+    ABANDONED_HANDLERS_FIELD_NUMBER: _ClassVar[int]
     CLIENT_TIME_MS_FIELD_NUMBER: _ClassVar[int]
     CREDIT_FIELD_NUMBER: _ClassVar[int]
     OPEN_FIELD_NUMBER: _ClassVar[int]
     SETTLE_FIELD_NUMBER: _ClassVar[int]
     STARTED_FIELD_NUMBER: _ClassVar[int]
+    abandoned_handlers: int
     client_time_ms: int
     credit: int
     open: SubscribeOpen
     settle: SettleRequest
     started: bytes
-    def __init__(self, open: _Optional[_Union[SubscribeOpen, _Mapping]] = ..., credit: _Optional[int] = ..., settle: _Optional[_Union[SettleRequest, _Mapping]] = ..., started: _Optional[bytes] = ..., client_time_ms: _Optional[int] = ...) -> None: ...
+    def __init__(self, open: _Optional[_Union[SubscribeOpen, _Mapping]] = ..., credit: _Optional[int] = ..., settle: _Optional[_Union[SettleRequest, _Mapping]] = ..., started: _Optional[bytes] = ..., client_time_ms: _Optional[int] = ..., abandoned_handlers: _Optional[int] = ...) -> None: ...
 
 class SubscribeResponse(_message.Message):
     __slots__ = ["deliveries", "settled", "stopped"]
@@ -557,6 +582,9 @@ class PublishStatus(int, metaclass=_enum_type_wrapper.EnumTypeWrapper):
     __slots__ = []
 
 class ErrorReason(int, metaclass=_enum_type_wrapper.EnumTypeWrapper):
+    __slots__ = []
+
+class NackResult(int, metaclass=_enum_type_wrapper.EnumTypeWrapper):
     __slots__ = []
 
 class SettleStatus(int, metaclass=_enum_type_wrapper.EnumTypeWrapper):
