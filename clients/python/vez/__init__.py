@@ -5,15 +5,17 @@ Start with :class:`Client` or :class:`AsyncClient`. The module ``vez.testing`` h
 
 from ._admin import Admin
 from ._async_client import AsyncClient, AsyncConsumer
+from ._attempt import StopReason
 from ._batch import AsyncBatch, Batch
 from ._client import Client
 from ._consumer import Consumer
 from ._errors import UniqueKeyConflict, VezError
-from ._job import Job, JobBatch, Pause, Permanent, RetryAfter, Snooze, Stopped, StopReason, Verdict
+from ._job import Decline, Job, JobBatch, Pause, Permanent, RetryAfter, Snooze, Stopped, Verdict
 from ._job_router import route
 from ._job_type import JobType
 from ._message import Message, MessageOptions, Published
 from ._middleware import AsyncMiddleware, Middleware
+from ._outcomes import Outcome
 from ._proto import admin_pb2
 from ._settings import LaneLimits, Limits, LimitSettings, QueueSettings, TenantSettings
 from ._status import Counts, Status
@@ -28,6 +30,7 @@ __all__ = [
     "Client",
     "Consumer",
     "Counts",
+    "Decline",
     "Job",
     "JobBatch",
     "JobType",
@@ -37,6 +40,7 @@ __all__ = [
     "Message",
     "MessageOptions",
     "Middleware",
+    "Outcome",
     "Pause",
     "Permanent",
     "Published",

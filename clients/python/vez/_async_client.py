@@ -10,7 +10,7 @@ from datetime import timedelta
 from functools import partial
 from typing import TYPE_CHECKING, Any, Callable, TypeVar, overload
 
-from . import _arguments, _handler, _message, _middleware, _process
+from . import _arguments, _handler, _message, _middleware, _outcomes, _process
 from ._admin import Admin
 from ._batch import AsyncBatch
 from ._client import RUN_SECONDS, WAIT_SECONDS_MAX, CancelResult, Client, Handle, encode_all
@@ -19,6 +19,7 @@ from ._endpoints import File
 from ._job import Job
 from ._message import ABSENT, BATCH_TIMEOUT, Headers, Message, MessageOptions, Published
 from ._middleware import AsyncMiddleware
+from ._outcomes import OutcomeHook
 from ._proto import service_pb2
 from ._runners import Tasks
 from ._settings import LimitSettings, QueueSettings, TenantSettings
@@ -39,6 +40,7 @@ class AsyncClient:
 
     Close it with ``async with`` or `close` before the event loop ends. Cancelling a call does not undo it: a message
     may still be published. A middleware is an ``async def`` function that awaits ``next()``.
+    ``on_outcome`` runs on the event loop, and may be an ``async def`` function too.
     """
 
     def __init__(
@@ -54,6 +56,7 @@ class AsyncClient:
         idempotent: bool = True,
         worker_name: str = "",
         middleware: Sequence[AsyncMiddleware] = (),
+        on_outcome: OutcomeHook | None = None,
         headers: Headers | None = None,
     ) -> None:
         self._client = Client(
@@ -69,6 +72,7 @@ class AsyncClient:
             headers=headers,
         )
         self._client._middleware = _middleware.validate(middleware, is_async=True)
+        self._client._on_outcome = _outcomes.validate(on_outcome, may_be_async=True)
 
     async def declare_queue(self, queue: str, **settings: Unpack[QueueSettings]) -> None:
         """Creates a queue if it is missing, and declares its settings. See `Client.declare_queue`."""
@@ -145,6 +149,10 @@ class AsyncClient:
         _handler.validate(handler, is_async=True)
         return AsyncConsumer(self._client._consume(queue, handler, Tasks, concurrency))
 
+    def health(self) -> None:
+        """Raises VezError if this process should be restarted. See `Client.health`."""
+        self._client.health()
+
     async def run(self) -> None:
         """Waits for SIGTERM or Ctrl-C, then finishes the running jobs and closes the client. See `Client.run`.
 
@@ -198,5 +206,5 @@ class AsyncConsumer:
 
     async def wait(self) -> None:
         """Waits until the consumer has ended. See `Consumer.wait`."""
-        self._consumer._before_waiting()
-        await asyncio.wrap_future(self._consumer._ended)
+        self._consumer._shell.check_may_wait()
+        await asyncio.wrap_future(self._consumer._shell.ended)

@@ -15,16 +15,28 @@ from datetime import timedelta
 from functools import partial
 from typing import TYPE_CHECKING, Any, Callable, Literal, NoReturn, Union, cast, overload
 
-from . import _arguments, _errors, _handler, _job_router, _message, _middleware, _process, _settings, _telemetry
+from . import (
+    _arguments,
+    _errors,
+    _handler,
+    _job_router,
+    _message,
+    _middleware,
+    _outcomes,
+    _process,
+    _settings,
+    _telemetry,
+)
 from ._admin import Admin
 from ._batch import AsyncBatch, Batch
-from ._consumer import Consumer
+from ._consumer import Consumer, Shell
 from ._endpoints import Endpoints, File
 from ._errors import VezError
 from ._handler import Handler
 from ._message import ABSENT, BATCH_TIMEOUT, NAME_BYTES_MAX, Headers, Message, MessageOptions, Published
 from ._middleware import Middleware
 from ._nodes import Nodes
+from ._outcomes import OutcomeHook
 from ._proto import admin_pb2, service_pb2, settings_pb2
 from ._publisher import Publisher
 from ._runners import Runner, Threads
@@ -81,6 +93,8 @@ class Client:
         middleware: functions ``(job, next)`` that run around each handler, the first outermost. ``next()`` returns the
             handler's result or raises its error. A middleware must call it once, or raise an error such as a `Verdict`.
             It cannot change the result or suppress a failure.
+        on_outcome: a function ``(job, outcome)`` that is called once for each attempt, when the broker has decided its
+            `Outcome`. It runs in the job's context, but in another thread. Its errors are only logged.
         headers: a function that returns headers for all messages except schedules, such as a request ID. It runs in
             the caller's context. None values are omitted, and the message's own headers take precedence.
     """
@@ -98,12 +112,14 @@ class Client:
         idempotent: bool = True,
         worker_name: str = "",
         middleware: Sequence[Middleware] = (),
+        on_outcome: OutcomeHook | None = None,
         headers: Headers | None = None,
     ) -> None:
         if headers is not None and (not callable(headers) or _handler.is_coroutine_function(headers)):
             raise _arguments.wrong_type("headers", "a synchronous function that returns a dict", headers)
         self._headers = headers
         self._middleware = _middleware.validate(middleware, is_async=False)
+        self._on_outcome = _outcomes.validate(on_outcome, may_be_async=False)
         self._worker_name = _arguments.text("worker_name", worker_name, bytes_max=NAME_BYTES_MAX)
         self._timeout = _arguments.seconds("timeout", timeout, least=0.001)
         self._shutdown_timeout = _arguments.seconds("shutdown_timeout", shutdown_timeout)
@@ -112,7 +128,7 @@ class Client:
         self._own_publisher = self._new_publisher()
         self._lock = threading.RLock()  # Reentrant, because a signal handler may call close().
         self._is_green = _process.is_green()
-        self._consumers: list[Consumer] = []
+        self._consumers: list[Shell] = []
         self._is_closing = False
 
     def _new_publisher(self) -> Publisher:
@@ -318,8 +334,9 @@ class Client:
         delivers the message again later, and after 20 attempts moves it to the dead-letter queue ``QUEUE.dlq``. A
         `Verdict` changes this. A message stays leased as long as its handler runs.
 
-        A handler that ignores `Job.stop` for 5 seconds is logged, and its message is settled as if it had given up.
-        It keeps its slot, and can overlap with the next delivery.
+        Each job starts with a copy of the caller's context variables. A handler that ignores its timeout or
+        cancellation for 5 seconds is abandoned: its attempt fails, and a new thread takes its slot. It keeps running,
+        and can overlap with the next attempt. Once `concurrency` handlers (at least four) hang, the consumer ends.
 
         Args:
             queue: name of the queue. If it does not exist, the consumer logs a warning and waits for it.
@@ -339,10 +356,11 @@ class Client:
         _job_router.check_queue(queue, handler)
         handler = _middleware.wrap(handler, self._middleware, self._headers)
         concurrency = _arguments.integer("concurrency", concurrency, 1, _CONCURRENCY_MAX)
-        consumer = Consumer(
+        consumer = Shell(
             self._publisher.nodes,
             queue,
             runner(handler),
+            self._on_outcome,
             concurrency,
             self._timeout,
             self._shutdown_timeout,
@@ -352,21 +370,29 @@ class Client:
         with self._lock:
             if self._is_closing:
                 raise RuntimeError("The client is closed")
-            self._consumers = [each for each in self._consumers if not each._ended.done() or _has_failed(each)]
-            try:
-                consumer._start()
-            except RuntimeError:
-                consumer.stop()
-                raise
+            self._consumers = [each for each in self._consumers if not each.ended.done() or _has_failed(each)]
+            consumer.launch()
             self._consumers.append(consumer)
-        return consumer
+        return Consumer(consumer)
+
+    def health(self) -> None:
+        """A liveness check: raises VezError if this process should be restarted, but never because the broker is down.
+
+        The reason is ``HANDLERS_HUNG`` if a consumer has too many abandoned handlers, ``WORKER_STALLED`` if it has been
+        blocked for 30 seconds, or the broker's reason if that has rejected it. It returns at once. While all consumers
+        of the process are healthy, they also touch the file in ``VEZ_HEARTBEAT_FILE`` every second.
+        """
+        for consumer in self._consumers:
+            if error := consumer.health():
+                raise error.with_traceback(None)
 
     def run(self) -> None:
         """Waits for SIGTERM or Ctrl-C, then finishes the running jobs and closes the client.
 
         Another Ctrl-C, more than half a second later, tells the running jobs to stop at once. Only the main thread
         receives signals: in another thread, end it with `close`. It also ends when all consumers have been stopped, and
-        raises VezError if the broker rejects one of them, for example because the API key was revoked.
+        raises VezError if the broker rejects one of them, for example because the API key was revoked, or if too many
+        of its handlers hang. The process should then exit, so that its supervisor restarts it.
         """
         with self._running():
             try:
@@ -388,7 +414,7 @@ class Client:
             return
         try:
             for consumer in self._consumers:
-                consumer._join()
+                consumer.join()
         except KeyboardInterrupt:
             self._stop(timeout=0)
             raise
@@ -425,7 +451,7 @@ class Client:
 
     @property
     def _is_in_handler(self) -> bool:
-        return any(each._is_in_handler for each in self._consumers)
+        return any(each.is_in_handler for each in self._consumers)
 
     def _stop(self, timeout: float | None = None) -> None:
         with self._lock:
@@ -435,7 +461,7 @@ class Client:
 
     def _should_run(self) -> bool:
         with self._lock:
-            ended = [each for each in self._consumers if each._ended.done()]
+            ended = [each for each in self._consumers if each.ended.done()]
             return not (self._is_closing or (ended and (ended == self._consumers or any(map(_has_failed, ended)))))
 
     @contextmanager
@@ -470,7 +496,7 @@ class Client:
             for number, handler in before.items():
                 signal.signal(number, handler)
         for consumer in self._consumers:
-            consumer.wait()
+            consumer.ended.result()
 
 
 def encode_all(messages: Iterable[Message]) -> list[tuple[str, service_pb2.NewMessage]]:
@@ -510,5 +536,5 @@ def _required(field: str, value: object) -> str:
     return _arguments.text(field, value, required=True)
 
 
-def _has_failed(consumer: Consumer) -> bool:
-    return consumer._ended.exception() is not None
+def _has_failed(consumer: Shell) -> bool:
+    return consumer.ended.exception() is not None

@@ -9,7 +9,6 @@ import inspect
 import logging
 import math
 import re
-import time
 import traceback
 from collections.abc import AsyncGenerator, Awaitable, Coroutine, Generator
 from concurrent.futures import Future
@@ -24,9 +23,10 @@ from subprocess import Popen
 from threading import Thread
 from typing import Any, Callable, Literal
 
-from . import _arguments, _message, _telemetry
-from ._job import Job, Pause, Permanent, RetryAfter, Snooze, Stopped, Verdict
+from . import _arguments, _message
+from ._job import Decline, Job, Pause, Permanent, RetryAfter, Snooze, Stopped, UnknownType, Verdict
 from ._message import AMOUNT_MAX
+from ._notices import label
 from ._proto import service_pb2
 
 _LOG = logging.getLogger("vez")
@@ -42,8 +42,7 @@ _VERDICT_TIME_MAX = timedelta(days=7)
 _USED_BYTES_MAX = 16 * 1024
 _LIMIT_BYTES_MAX = 1_024
 
-# An error with a longer text is logged without its traceback, which would repeat all of the text.
-_LOGGED_CHARS_MAX = 100_000
+_CAUSES_MAX = 8
 
 _GROUP = getattr(builtins, "BaseExceptionGroup", ())  # Python 3.11 and later
 
@@ -53,7 +52,7 @@ Handler = Callable[[Job], object]
 
 
 @dataclass
-class Outcome:
+class HandlerResult:
     """How a handler ended.
 
     Attributes:
@@ -68,7 +67,7 @@ class Outcome:
         published: the messages of ``job.then`` and ``job.batch``, as the jobs of their handlers; empty after a failure.
     """
 
-    verdict: Literal["ack", "retry", "retry_after", "snooze", "permanent", "pause"]
+    verdict: Literal["ack", "retry", "retry_after", "snooze", "permanent", "pause", "decline"]
     duration: timedelta = timedelta(0)
     limit: str = ""
     error: BaseException | None = None
@@ -84,23 +83,28 @@ class Outcome:
 
     @property
     def _uses_attempt(self) -> bool:
-        return self.verdict not in ("ack", "snooze") and not self.limit
+        return self.verdict not in ("ack", "snooze", "decline") and not self.limit
+
+    def _settlement(self) -> service_pb2.Done | service_pb2.Nack:
+        if self.verdict == "ack":
+            done = self._done or service_pb2.Done()
+            done.used.update(self.used)
+            return done
+        millis = self.duration // timedelta(milliseconds=1)
+        verdicts: dict[str, Any] = {
+            "retry_after": {"delay_ms": millis, "minimum": self.is_minimum},
+            "snooze": {"delay_ms": millis},
+            "permanent": {},
+            "pause": {"duration_ms": millis, "limit": self.limit, "minimum": self.is_minimum},
+            "decline": {"unknown_type": isinstance(self.error, UnknownType)},
+        }
+        verdict = {self.verdict: verdicts[self.verdict]} if self.verdict in verdicts else {}
+        return service_pb2.Nack(error=self._text, stack_trace=self._stack, used=self.used, **verdict)
 
 
-def label(job: Job) -> str:
-    """Identifies a job in the log."""
-    return f"{job.id} [{job.type}]" if job.type else job.id
-
-
-def log_fields(job: Job) -> dict[str, object]:
-    """Returns the attributes for a job's log records."""
-    return {
-        "vez_queue": job.queue,
-        "vez_type": job.type,
-        "vez_tenant": job.tenant,
-        "vez_id": job.id,
-        "vez_attempt": job.attempts + 1,
-    }
+def subject_of(job: Job) -> str:
+    """Begins a log line about a job."""
+    return f"Queue {job.queue}, message {label(job.id, job.type)}"
 
 
 def truncate(error: str) -> str:
@@ -140,107 +144,95 @@ def validate(handler: Callable[..., object], *, is_async: bool, is_typed: bool =
         raise TypeError(f"handler must take {expected}: {error}") from None
 
 
-def run(handler: Handler, job: Job) -> Outcome:
-    """Calls a handler, and logs its failure. Never raises."""
-    subject = f"Queue {job.queue}, message {label(job)}"  # The handler can change the job.
-    fields = log_fields(job)
-    with _telemetry.ProcessSpan(job) as span:
-        job._limits.called_at = time.monotonic()
-        try:
-            outcome = _succeeded(job, finish(handler(job), may_block=True))
-        except BaseException as error:  # Also SystemExit: one message must not end a worker.
-            outcome = _failed(subject, job, error)
-            _report(subject, fields, span, job, outcome)
-    return _with_usage(subject, job, outcome)
+def run(handler: Handler, job: Job) -> HandlerResult:
+    """Calls a handler. Never raises."""
+    subject = subject_of(job)  # The handler can change the job.
+    try:
+        result = _succeeded(job, finish(handler(job), may_block=True))
+    except BaseException as error:  # Also SystemExit: one message must not end a worker.
+        result = _failed(subject, job, error)
+    return _with_usage(subject, job, result)
 
 
-async def run_async(handler: Handler, job: Job) -> Outcome:
+async def run_async(handler: Handler, job: Job) -> HandlerResult:
     """Like `run`. Raises only KeyboardInterrupt, which on an event loop is meant for the program."""
-    subject = f"Queue {job.queue}, message {label(job)}"
-    fields = log_fields(job)
-    with _telemetry.ProcessSpan(job) as span:
-        job._limits.called_at = time.monotonic()
-        try:
-            outcome = _succeeded(job, await finish_async(handler(job)))
-        except KeyboardInterrupt:
-            raise
-        except BaseException as error:
-            outcome = _failed(subject, job, error)
-            _report(subject, fields, span, job, outcome)
-    return _with_usage(subject, job, outcome)
+    subject = subject_of(job)
+    try:
+        result = _succeeded(job, await finish_async(handler(job)))
+    except KeyboardInterrupt:
+        raise
+    except BaseException as error:
+        result = _failed(subject, job, error)
+    return _with_usage(subject, job, result)
 
 
-def _succeeded(job: Job, result: object) -> Outcome:
+def _succeeded(job: Job, value: object) -> HandlerResult:
     """Raises Permanent for a result that cannot be stored, because a retry would only repeat the work."""
     effects = job._effects
     effects.has_ended = True
     if effects.open_batches:
         raise RuntimeError("job.batch() needs a 'with' block that publishes its members and ends before the handler")
-    has_result = effects.keeps_result and result is not None
+    has_result = effects.keeps_result and value is not None
     if not has_result and not effects.messages:
-        return Outcome("ack", result=result)
+        return HandlerResult("ack", result=value)
     try:
-        encoded = effects.encode_result(result) if has_result else b""
+        encoded = effects.encode_result(value) if has_result else b""
         done = service_pb2.Done(result=_message.check_size("result", encoded, _RESULT_BYTES_MAX))
     except (TypeError, ValueError) as error:
         raise Permanent(f"cannot store the handler's result: {error}") from None
     for queue, group in groupby(effects.messages, lambda each: each[0]):
         done.publish.add(queue=queue, messages=[message for _, message in group])
-    return Outcome("ack", result=result, _done=done)
+    return HandlerResult("ack", result=value, _done=done)
 
 
-def _failed(subject: str, job: Job, error: BaseException) -> Outcome:
+def _failed(subject: str, job: Job, error: BaseException) -> HandlerResult:
     job._effects.has_ended = True
     try:
-        outcome = _outcome_of(error)
+        result = _result_of(error)
     except BaseException as invalid:
-        outcome = Outcome("retry", error=invalid)
-    if outcome.duration > _VERDICT_TIME_MAX:
-        _warn("%s: the verdict was shortened from %s to the maximum of 7 days", subject, outcome.duration)
-        outcome.duration = _VERDICT_TIME_MAX
-    text = type(outcome.error).__name__
-    with suppress(BaseException):
-        text += f": {outcome.error}"
+        result = HandlerResult("retry", error=invalid)
+    if result.duration > _VERDICT_TIME_MAX:
+        _warn("%s: the verdict was shortened from %s to the maximum of 7 days", subject, result.duration)
+        result.duration = _VERDICT_TIME_MAX
+    text = _describe(result.error or error)
     if job.stop_reason:
         text = f"stopped ({job.stop_reason})" + ("" if isinstance(error, Stopped) else f": {text}")
-    outcome._text = truncate(text)
-    if outcome.verdict not in ("snooze", "pause") and not _is_cancelled(job, error):
-        with suppress(BaseException):
-            parts = traceback.format_exception(type(error), error, error.__traceback__)
-            stack = "".join(each if len(each) < 1_000 else each[:1_000] + "\n" for each in parts)
-            outcome._stack = stack.encode(errors="backslashreplace")[-_STACK_BYTES_MAX:].decode(errors="ignore")
-    return outcome
+    result._text = truncate(text)
+    is_cancelled = job.stop_reason == "cancelled" and isinstance(error, (Stopped, asyncio.CancelledError))
+    if result.verdict not in ("snooze", "pause", "decline") and not is_cancelled:
+        result._stack = stack_of(error)
+    return result
 
 
-def _is_cancelled(job: Job, error: BaseException | None) -> bool:
-    return job.stop_reason == "cancelled" and isinstance(error, (Stopped, asyncio.CancelledError))
+def _describe(error: BaseException) -> str:
+    """Returns the text of an error, followed by its causes and the members of a group."""
+    errors, texts = [error], []
+    for each in errors:
+        name = type(each).__name__
+        try:
+            text = str(each)[:_ERROR_BYTES_MAX]
+            texts.append(text if isinstance(each, Decline) else f"{name}: {text}")
+            context = None if each.__suppress_context__ else each.__context__
+            members = getattr(each, "exceptions", ()) if isinstance(each, _GROUP) else ()
+            for cause in (*members[:_CAUSES_MAX], each.__cause__ or context):
+                is_repeated = any(cause is known for known in errors) or any(cause is arg for arg in each.args)
+                if cause is not None and not is_repeated and len(errors) <= _CAUSES_MAX:
+                    errors.append(cause)
+        except BaseException:  # Printing an error runs code of the application.
+            texts.append(name)
+    share = max(_ERROR_BYTES_MAX // len(texts), _ERROR_BYTES_MAX // 4)  # A long text must not hide its cause.
+    return "; caused by ".join([*(each[:share] for each in texts[:-1]), texts[-1]])
 
 
-def _report(subject: str, fields: dict[str, object], span: _telemetry.ProcessSpan, job: Job, outcome: Outcome) -> None:
-    """Logs a failed attempt, and marks its span. Only the first and the last are errors, so retries raise no alerts."""
-    is_counted = outcome._uses_attempt and job.stop_reason in (None, "timeout")
-    is_dead = is_counted and (outcome.verdict == "permanent" or job.is_last_attempt)
-    if not is_dead and (outcome.verdict in ("snooze", "pause") or _is_cancelled(job, outcome.error)):
-        return
-    span.error = outcome.error
-    is_error = is_dead or (is_counted and job.attempts == 0)
-    if is_error:
-        _telemetry.report_error(outcome.error, fields)
-    has_traceback = is_error or outcome.verdict != "retry_after"
-    with suppress(BaseException):  # Printing an error runs code of the application.
-        has_traceback &= len(str(outcome.error)) <= _LOGGED_CHARS_MAX
+def stack_of(error: BaseException) -> str:
     with suppress(BaseException):
-        _LOG.log(
-            logging.ERROR if is_error else logging.WARNING,
-            "%s: the handler failed: %s" + (" (the job becomes a dead letter)" if is_dead else ""),
-            subject,
-            outcome._text,
-            exc_info=outcome.error if has_traceback else None,
-            extra=fields,
-        )
+        parts = traceback.format_exception(type(error), error, error.__traceback__)
+        stack = "".join(each if len(each) < 1_000 else each[:1_000] + "\n" for each in parts)
+        return stack.encode(errors="backslashreplace")[-_STACK_BYTES_MAX:].decode(errors="ignore")
+    return ""
 
 
-def _outcome_of(error: Any) -> Outcome:
+def _result_of(error: Any) -> HandlerResult:
     """Raises an error for an invalid verdict. Its constructor does not, because the handler might catch that."""
     inner = error
     # The tasks of an asyncio.TaskGroup may have raised verdicts, and nothing else.
@@ -248,14 +240,18 @@ def _outcome_of(error: Any) -> Outcome:
         inner = inner.exceptions[0]
     if isinstance(inner, RetryAfter):
         duration = _duration("RetryAfter", inner.delay)
-        return Outcome("retry_after", duration, error=inner, is_minimum=isinstance(inner.delay, str))
+        return HandlerResult("retry_after", duration, error=inner, is_minimum=isinstance(inner.delay, str))
     if isinstance(inner, Snooze):
-        return Outcome("snooze", _duration("Snooze", inner.delay), error=inner)
+        return HandlerResult("snooze", _duration("Snooze", inner.delay), error=inner)
+    if isinstance(inner, Decline):
+        return HandlerResult("decline", error=inner)
     if isinstance(inner, Pause):
         limit = _arguments.text("limit of Pause", inner.limit, bytes_max=_LIMIT_BYTES_MAX)
         duration = _duration("Pause", inner.duration)
-        return Outcome("pause", duration, limit, inner, is_minimum=isinstance(inner.duration, str))
-    return Outcome("permanent", error=inner) if isinstance(inner, Permanent) else Outcome("retry", error=error)
+        return HandlerResult("pause", duration, limit, inner, is_minimum=isinstance(inner.duration, str))
+    return (
+        HandlerResult("permanent", error=inner) if isinstance(inner, Permanent) else HandlerResult("retry", error=error)
+    )
 
 
 def _duration(name: str, value: object) -> timedelta:
@@ -275,12 +271,12 @@ def _parse_retry_after(name: str, header: str) -> float | datetime:
     raise ValueError(f"{name}: the Retry-After header must be a number of seconds or an HTTP date, not {header!r:.100}")
 
 
-def _with_usage(subject: str, job: Job, outcome: Outcome) -> Outcome:
+def _with_usage(subject: str, job: Job, result: HandlerResult) -> HandlerResult:
     try:
-        outcome.used = _used(job)
+        result.used = _used(job)
     except BaseException as failure:  # The broker would reject it together with the acks of other jobs.
         _warn("%s: the usage was not reported: %.1000s", subject, failure)
-    return outcome
+    return result
 
 
 def _warn(text: str, *values: object) -> None:

@@ -4,15 +4,15 @@ from __future__ import annotations
 
 import asyncio
 import json
-import math
 import threading
 from collections.abc import Mapping
 from dataclasses import dataclass
 from datetime import datetime, timedelta, timezone
 from functools import partial
-from typing import Any, Callable, Literal
+from typing import Any, Callable, Protocol
 
 from . import _arguments, _message
+from ._attempt import StopReason
 from ._message import BATCH_TIMEOUT, Message
 from ._proto import service_pb2
 from ._status import Counts, counts_of, time_of
@@ -23,8 +23,6 @@ _PROGRESS_BYTES_MAX = 1_024
 
 # Leaves room for the fields of `Effects.envelope`.
 _ENVELOPED_BYTES_MAX = 800
-
-StopReason = Literal["cancelled", "timeout", "lease_lost", "shutdown"]
 
 
 class StopSignal(threading.Event):
@@ -56,17 +54,20 @@ class StopSignal(threading.Event):
 
 @dataclass
 class AttemptLimits:
-    """The queue's limits for a job, 0 for none, and what the handler of a job type has lowered."""
+    """The queue's limits for a job, 0 for none, and how often a worker was lost while running it."""
 
     max_attempts: int
     timeout_ms: int
-    type_timeout_ms: int = 0
-    is_last_of_type: bool = False  # The broker does not know this, so the client must make a failure permanent.
-    called_at: float = math.inf  # When the handler was called, by the monotonic clock. This starts the timeout.
+    losses: int
+    is_last_of_type: bool = False
 
-    @property
-    def timeout(self) -> float:
-        return min(self.timeout_ms or math.inf, self.type_timeout_ms or math.inf) / 1000
+
+class Worker(Protocol):
+    """Learns at once what a running handler reports."""
+
+    def limit(self, timeout_ms: int, is_last_attempt: bool) -> None: ...
+
+    def progress(self, value: bytes) -> None: ...
 
 
 class Effects:
@@ -82,6 +83,8 @@ class Effects:
         self.messages: list[tuple[str, service_pb2.NewMessage]] = []
         self.open_batches = 0  # Results of Job.batch whose with block has not ended.
         self.has_ended = False
+        self.worker: Worker | None = None
+        self.on_outcome: Callable[[Job, Any], object] | None = None  # A framework's hook for this attempt.
 
     def encode(self, message: Message) -> tuple[str, service_pb2.NewMessage]:
         queue, encoded = _message.encode(message)
@@ -167,11 +170,11 @@ class Job:
     _limits: AttemptLimits
 
     def json(self) -> Any:
-        """Decodes the payload. Raises `Permanent` if it is not JSON, because a retry cannot help."""
+        """Decodes the payload. Raises `Decline` if it is not JSON, because a newer worker may understand it."""
         try:
             return json.loads(self.payload)
         except (ValueError, RecursionError) as error:
-            raise Permanent(f"cannot decode the payload as JSON: {error}") from None
+            raise Decline(f"cannot decode the payload as JSON: {error}") from None
 
     def then(self, message: Message, *, outside_batch: bool = False) -> None:
         """Publishes a message with the ack: exactly once if the job succeeds, and otherwise not at all.
@@ -209,6 +212,8 @@ class Job:
             _message.to_json("progress", value, _ENVELOPED_BYTES_MAX)
             value = {**envelope, "progress": value}
         self._effects.progress = _message.to_json("progress", value, _PROGRESS_BYTES_MAX)
+        if worker := self._effects.worker:
+            worker.progress(self._effects.progress)
 
     @property
     def stop(self) -> threading.Event:
@@ -283,7 +288,7 @@ def job_of(delivery: service_pb2.Delivery, signal: StopSignal) -> Job:
         _requested_tenant=message.tenant,
         _signal=signal,
         _effects=Effects(delivery.progress, delivery.keeps_result, batch),
-        _limits=AttemptLimits(delivery.max_attempts, delivery.timeout_ms),
+        _limits=AttemptLimits(delivery.max_attempts, delivery.timeout_ms, delivery.losses),
     )
 
 
@@ -326,6 +331,21 @@ class Permanent(Verdict):
 
     def __init__(self, error: str | BaseException = "permanent failure") -> None:
         super().__init__(error)
+
+
+class Decline(Verdict):
+    """Returns a job that this worker cannot understand, so that a newer release can run it. No attempt counts.
+
+    The broker offers the job again. After 200 declines, which take at least an hour, it becomes a dead letter with the
+    text of the error. `Job.json` and the handlers of job types raise it for a payload that they cannot decode.
+    """
+
+    def __init__(self, error: str | BaseException = "this worker cannot run the job") -> None:
+        super().__init__(error)
+
+
+class UnknownType(Decline):
+    """Declines a job whose type has no handler. It never becomes a dead letter."""
 
 
 class Pause(Verdict):

@@ -4,13 +4,11 @@ from __future__ import annotations
 
 import inspect
 import logging
-import threading
-from time import monotonic
 from typing import Any, Callable, TypeVar
 
 from . import _handler
 from ._handler import Handler
-from ._job import Job, Snooze
+from ._job import Decline, Job, UnknownType
 
 _LOG = logging.getLogger("vez")
 
@@ -19,18 +17,12 @@ _Result = TypeVar("_Result")
 # The key of the fallback. No type has this name.
 _FALLBACK = ""
 
-# During a rolling deployment, jobs of a new type wait for a worker that knows it.
-_SNOOZE_SECONDS = 10
-_GRACE_SECONDS = 15 * 60
-_REMIND_SECONDS = 60
-_UNKNOWN_TYPES_MAX = 1_000
-
 
 def route(*handlers: Callable[[Job], _Result]) -> Callable[[Job], _Result]:
     """Combines handlers from `JobType.handler` into one. One ordinary handler may be the fallback for all other jobs.
 
-    Without a fallback, a job without a type fails. A job of an unknown type is snoozed for 10 seconds, and fails once
-    the route has seen its type for 15 minutes.
+    Without a fallback, the worker declines other jobs (see `Decline`). A job of an unknown type is offered again until
+    a worker has a handler for it, and never becomes a dead letter.
 
     Raises ValueError for an empty route, two handlers of a type or two fallbacks, and TypeError if only some of the
     handlers are ``async def`` functions.
@@ -71,14 +63,12 @@ class Route:
     def __init__(self, handlers: dict[str, Handler], queues: dict[str, str]) -> None:
         self.handlers = handlers
         self.queues = queues
-        self._lock = threading.Lock()
-        self._unknown: dict[str, tuple[float, float]] = {}  # When a type was first seen, and when to log it next.
 
     def as_function(self, like: Callable[..., object]) -> Callable[[Job], Any]:
         """Returns a handler that is async if `like` is. Decorators that use functools.wraps keep its route."""
 
         def handle(job: Job) -> Any:
-            return self.handlers.get(job.type, self.handlers.get(_FALLBACK, self._reject))(job)
+            return self.handlers.get(job.type, self.handlers.get(_FALLBACK, _decline))(job)
 
         async def handle_async(job: Job) -> Any:
             result = handle(job)
@@ -88,23 +78,8 @@ class Route:
         vars(function).update(_vez_route=self, __wrapped__=like)
         return function
 
-    def _reject(self, job: Job) -> None:
-        if not job.type:
-            raise LookupError("the message has no job type. Publish it with one, or add a fallback to the route")
-        now = monotonic()
-        with self._lock:
-            is_full = len(self._unknown) >= _UNKNOWN_TYPES_MAX  # A flood of types must not flood the log.
-            seen_at, log_at = self._unknown.pop(job.type, (now, now + _REMIND_SECONDS if is_full else now))
-            self._unknown[job.type] = seen_at, (now + _REMIND_SECONDS if log_at <= now else log_at)
-            if len(self._unknown) > _UNKNOWN_TYPES_MAX:  # Forgetting a type can only extend its grace period.
-                del self._unknown[next(iter(self._unknown))]
-        if now - seen_at >= _GRACE_SECONDS:
-            raise LookupError(f"unknown job type {job.type}. Add its handler to every worker of the queue")
-        if log_at <= now:
-            _LOG.warning(
-                "Queue %s: unknown job type %s. Its jobs are snoozed for up to 15 minutes, and then fail. "
-                "Add its handler to every worker of the queue.",
-                job.queue,
-                job.type,
-            )
-        raise Snooze(_SNOOZE_SECONDS)
+
+def _decline(job: Job) -> None:
+    if job.type:
+        raise UnknownType(f"unknown job type {job.type}")
+    raise Decline("the message has no job type. Publish it with one, or add a fallback to the route")

@@ -7,7 +7,7 @@ from datetime import timedelta
 from typing import TYPE_CHECKING, Any, Callable, Generic, TypeVar
 
 from . import _arguments, _handler, _message
-from ._job import Job, Permanent
+from ._job import Decline, Job, Permanent
 from ._job_router import Route
 from ._message import Message, MessageOptions
 from ._payloads import DictCodec, PydanticCodec
@@ -75,16 +75,16 @@ class JobType(Generic[_Payload]):
     def handler(self, function: Callable[[Job, _Payload], _Result]) -> Callable[[Job], _Result]:
         """Turns a function of a job and its payload into a handler for ``consume`` or `route`. Use it as a decorator.
 
-        A job with an invalid payload becomes a dead letter. A result is encoded like a payload.
+        A job with an invalid payload is declined (see `Decline`). A result is encoded like a payload.
         """
         _handler.validate(function, is_async=_handler.is_coroutine_function(function), is_typed=True)
 
         def handle(job: Job) -> _Result:
-            self._apply_limits(job)
             try:
                 payload = self._codec.decode(job.payload)
             except ValueError as error:
-                raise Permanent(str(error)) from None
+                raise Decline(str(error)) from None
+            self._apply_limits(job)
             job._effects.encode_result = self._codec.encode_result
             return function(job, payload)
 
@@ -120,11 +120,10 @@ class JobType(Generic[_Payload]):
 
     def _apply_limits(self, job: Job) -> None:
         limits = job._limits
-        limits.type_timeout_ms = self._timeout_ms
-        if "vez-attempts" in job.headers:  # A dead letter keeps its attempts.
-            return
-        has_more_attempts = 0 < limits.max_attempts < self._max_attempts
-        if (has_more_attempts or 0 < limits.timeout_ms < self._timeout_ms) and not self._has_warned:
+        is_dead_letter = "vez-attempts" in job.headers  # It keeps its attempts.
+        has_more_attempts = not is_dead_letter and 0 < limits.max_attempts < self._max_attempts
+        has_more_time = not is_dead_letter and 0 < limits.timeout_ms < self._timeout_ms
+        if (has_more_attempts or has_more_time) and not self._has_warned:
             self._has_warned = True
             _LOG.warning(
                 "Queue %s: job type %s cannot raise the queue's %s, so the lower value applies. Change the queue.",
@@ -132,7 +131,12 @@ class JobType(Generic[_Payload]):
                 self.name,
                 "max_attempts" if has_more_attempts else "timeout",
             )
-        if 0 < self._max_attempts <= job.attempts + 1 and not has_more_attempts:
+        is_last = 0 < self._max_attempts <= job.attempts + 1 and not (has_more_attempts or is_dead_letter)
+        if (worker := job._effects.worker) and (is_last or self._timeout_ms):
+            worker.limit(self._timeout_ms, is_last)
+        if is_last:
             job.is_last_attempt = limits.is_last_of_type = True
             if job.attempts >= self._max_attempts:
-                raise Permanent(f"all {self._max_attempts} attempts have failed, for example because workers crashed")
+                raise Permanent(f"all {self._max_attempts} attempts of its type have already failed")
+            if self._max_attempts == 1 and limits.losses:
+                raise Permanent("its worker was lost while this job was running, and its type allows only one attempt")

@@ -84,15 +84,15 @@ def in_thread(call: Callable[[], _T]) -> Future[_T]:
     """Runs a call in a daemon thread. In an executor, a call that waits long would block others and delay the exit."""
     outcome: Future[_T] = Future()
     outcome.set_running_or_notify_cancel()
-
-    def run() -> None:
-        try:
-            outcome.set_result(call())
-        except BaseException as error:
-            outcome.set_exception(error)
-
-    threading.Thread(target=run, name="vez-call", daemon=True).start()
+    threading.Thread(target=complete, args=(outcome, call), name="vez-call", daemon=True).start()
     return outcome
+
+
+def complete(future: Future[_T], call: Callable[[], _T]) -> None:
+    try:
+        future.set_result(call())
+    except BaseException as error:
+        future.set_exception(error)
 
 
 @atexit.register

@@ -4,36 +4,47 @@ from __future__ import annotations
 
 import asyncio
 import contextvars
+import inspect
 import threading
+from concurrent.futures import Future
 from contextlib import suppress
+from functools import partial
 from queue import Empty, SimpleQueue
 from typing import Callable
 
-from . import _handler, _process
-from ._handler import Handler, Outcome
-from ._job import Job
+from . import _process
+from ._execution import Execution
+from ._handler import Handler
 
-Admit = Callable[[], bool]
-Done = Callable[[Outcome], None]
-
-# The runner whose handler is the caller.
+# The runner whose handler or outcome hook is the caller.
 current: contextvars.ContextVar[Runner | None] = contextvars.ContextVar("vez_runner", default=None)
 
 
 class Runner:
-    """Runs the jobs of one consumer. No method blocks, and any thread may call them."""
+    """Runs the jobs of one consumer, each in a copy of its creator's context. Any thread may call its methods."""
 
-    prefetches = True  # False in tests, where the order of jobs must not depend on timing.
+    prefetch: int | None = None  # 0 in tests, where the order of jobs must not depend on timing.
+
+    def __init__(self, handler: Handler) -> None:
+        self._handler = handler
+        self._context = contextvars.copy_context()
+        self._context.run(current.set, self)
 
     def open(self, name: str, concurrency: int) -> None:
         """Prepares for jobs. Raises RuntimeError if the system has no more threads."""
 
-    def start(self, job: Job, admit: Admit, done: Done) -> None:
-        """Calls `admit` immediately before the handler. If it returns True, calls the handler, and then `done`."""
+    def start(self, execution: Execution) -> None:
         raise NotImplementedError
 
-    def interrupt(self, done: Done) -> None:
-        """Interrupts the job that was started with this callback, if the runner can."""
+    def interrupt(self, execution: Execution) -> None:
+        """Interrupts a handler, if the runner can."""
+
+    def replace(self) -> None:
+        """Makes up for an abandoned handler. Raises RuntimeError if the system has no more threads."""
+
+    def call_hook(self, hook: Callable[[], object]) -> None:
+        """Calls an outcome hook in the caller's context, and waits for it."""
+        hook()
 
     def close(self) -> None:
         """Frees what `open` has taken, as soon as the handlers have ended."""
@@ -46,86 +57,108 @@ class Runner:
 
 class Threads(Runner):
     def __init__(self, handler: Handler) -> None:
-        self._handler = handler
-        self._jobs: SimpleQueue[tuple[Job, Admit, Done] | None] = _process.new_queue()
+        super().__init__(handler)
+        self._executions: SimpleQueue[Execution | None] = _process.new_queue()
+        self._name = ""
         self._count = 0
 
     def open(self, name: str, concurrency: int) -> None:
-        self._count = concurrency
-        for number in range(concurrency):
-            threading.Thread(target=self._work, name=f"{name}-{number}", daemon=True).start()
+        self._name = name
+        for _ in range(concurrency):
+            self.replace()
 
-    def start(self, job: Job, admit: Admit, done: Done) -> None:
-        self._jobs.put((job, admit, done))
+    def replace(self) -> None:
+        self._count += 1
+        threading.Thread(target=self._work, name=f"{self._name}-{self._count}", daemon=True).start()
+
+    def start(self, execution: Execution) -> None:
+        self._executions.put(execution)
 
     def close(self) -> None:
         for _ in range(self._count):
-            self._jobs.put(None)
+            self._executions.put(None)
 
     def _work(self) -> None:
-        current.set(self)
-        while work := self._jobs.get():
-            job, admit, done = work
-            if admit():
-                done(_handler.run(self._handler, job))
-            del work, job, admit  # An idle thread would keep the payload.
+        while execution := self._executions.get():
+            self._context.copy().run(execution.run, self._handler)
+            if execution.is_abandoned:
+                return  # Another thread has taken its place.
+            del execution  # An idle thread would keep the payload.
 
 
 class CallingThread(Runner):
     """For tests, whose database transaction belongs to their thread."""
 
-    prefetches = False
+    prefetch = 0
 
     def __init__(self, handler: Handler) -> None:
-        self._handler = handler
-        self._jobs: SimpleQueue[tuple[Job, Admit, Done]] = _process.new_queue()
+        super().__init__(handler)
+        self._calls: SimpleQueue[Callable[[], object]] = _process.new_queue()
 
-    def start(self, job: Job, admit: Admit, done: Done) -> None:
-        self._jobs.put((job, admit, done))
+    def start(self, execution: Execution) -> None:
+        self._calls.put(partial(self._run, execution))
+
+    def _run(self, execution: Execution) -> None:
+        self._context.copy().run(execution.run, self._handler)
+        if execution.result and isinstance(execution.result.error, KeyboardInterrupt):
+            raise execution.result.error
+
+    def call_hook(self, hook: Callable[[], object]) -> None:
+        context = contextvars.copy_context()
+        done: Future[object] = Future()
+        self._calls.put(partial(_process.complete, done, partial(context.run, hook)))
+        done.result()
 
     def run_next(self, seconds: float) -> None:
-        """Runs a job if one arrives in time."""
+        """Runs a job or a hook if one arrives in time."""
         try:
-            job, admit, done = self._jobs.get(timeout=seconds)
+            call = self._calls.get(timeout=seconds)
         except Empty:
             return
-        if admit():
-            outcome = _handler.run(self._handler, job)
-            done(outcome)
-            if isinstance(outcome.error, KeyboardInterrupt):
-                raise outcome.error
+        call()
 
 
 class Tasks(Runner):
     def __init__(self, handler: Handler) -> None:
-        self._handler = handler
+        super().__init__(handler)
         self._loop = asyncio.get_running_loop()
-        self._context = contextvars.copy_context()  # Each task gets a copy.
-        self._context.run(current.set, self)
-        self._tasks: dict[Done, asyncio.Task[Outcome | None]] = {}  # Only used on the loop.
+        self._tasks: dict[Execution, asyncio.Task[None]] = {}  # Only used on the loop.
 
-    def start(self, job: Job, admit: Admit, done: Done) -> None:
-        async def run() -> Outcome | None:
-            return await _handler.run_async(self._handler, job) if admit() else None
-
+    def start(self, execution: Execution) -> None:
         def begin() -> None:
-            self._tasks[done] = self._loop.create_task(run(), name=f"vez-{job.id}")
-            self._tasks[done].add_done_callback(end)
+            task = self._loop.create_task(execution.run_async(self._handler), name=f"vez-{execution.id}")
+            self._tasks[execution] = task
+            task.add_done_callback(end)
 
-        def end(task: asyncio.Task[Outcome | None]) -> None:
-            if self._tasks.get(done) is task:  # A job that was not admitted may have been started again.
-                del self._tasks[done]
-            try:
-                outcome = task.result()
-            except BaseException as error:  # The task was cancelled before its first step, or by Ctrl-C.
-                outcome = Outcome("retry", error=error)
-            if outcome is not None:
-                done(outcome)
+        def end(task: asyncio.Task[None]) -> None:
+            del self._tasks[execution]
+            if not task.cancelled():
+                task.exception()  # Only Ctrl-C, which the loop has already raised.
+            elif execution.result is None:  # The application has cancelled all tasks before this one's first step.
+                self.start(execution)
 
         self._on_loop(begin)
 
-    def interrupt(self, done: Done) -> None:
-        self._on_loop(lambda: done in self._tasks and self._tasks[done].cancel())
+    def interrupt(self, execution: Execution) -> None:
+        self._on_loop(lambda: execution in self._tasks and self._tasks[execution].cancel())
+
+    def call_hook(self, hook: Callable[[], object]) -> None:
+        async def call() -> None:
+            if inspect.isawaitable(result := hook()):
+                await result
+
+        asyncio.run_coroutine_threadsafe(call(), self._loop).result()
+
+    def close(self) -> None:
+        self._on_loop(self._kill_abandoned)
+
+    def _kill_abandoned(self) -> None:
+        """Otherwise, ``asyncio.run`` would wait for ever for a handler that ignores its cancellation."""
+        for execution, task in self._tasks.items():
+            if execution.is_abandoned and inspect.iscoroutine(coroutine := task.get_coro()):
+                with suppress(Exception):
+                    coroutine.close()
+                task.cancel()
 
     @property
     def has_ended(self) -> bool:
@@ -137,4 +170,4 @@ class Tasks(Runner):
 
 
 class DrainingTasks(Tasks):
-    prefetches = False
+    prefetch = 0

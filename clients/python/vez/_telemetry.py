@@ -7,10 +7,12 @@ import sys
 import time
 from collections.abc import Sequence
 from concurrent.futures import Future
-from contextlib import suppress
+from contextlib import ExitStack, suppress
+from contextvars import Context, copy_context
 from typing import Any, Callable
 
 from . import _trace_headers
+from ._handler import subject_of
 from ._job import Job
 from ._message import Published
 from ._proto import service_pb2
@@ -34,16 +36,6 @@ else:
 # Producers choose the types, and the SDK keeps a time series for each.
 _METERED_TYPES_MAX = 1_000
 _metered_types: set[str] = set()
-
-
-def report_error(error: BaseException | None, fields: dict[str, object]) -> None:
-    """Sends an error to Sentry, whose SDK ignores logs by default since version 3.
-
-    Call it before the error is logged, because Sentry keeps only the first report of an exception.
-    """
-    if sentry := sys.modules.get("sentry_sdk"):
-        with suppress(BaseException):  # Printing an error runs code of the application.
-            sentry.capture_exception(error, tags={name: str(value) for name, value in fields.items() if value})
 
 
 def trace_send(
@@ -80,21 +72,50 @@ def trace_send(
     return outcomes
 
 
-class ProcessSpan:
-    """Measures an attempt in a ``with`` block, which continues the message's trace. Set `error` if it has failed."""
+class Observation:
+    """Opens a span and a Sentry scope for a handler, which runs in its ``with`` block. `end` adds the outcome.
 
-    error: BaseException | None = None
+    Attributes:
+        subject, fields: the beginning and the attributes of the job's log records.
+        context: the job's context variables, in which its outcome is reported.
+    """
+
+    context: Context
+    is_recording = False
     _span: trace.Span | None = None
-    _token: Any = None
+    _seconds: float | None = None  # How long the handler ran, unless it was abandoned.
+    _ended_ns: int | None = None
 
     def __init__(self, job: Job) -> None:
         self._job = job
+        self._exits = ExitStack()
+        self.subject = subject_of(job)
+        self.fields: dict[str, object] = {
+            "vez_queue": job.queue,
+            "vez_type": job.type,
+            "vez_tenant": job.tenant,
+            "vez_id": job.id,
+            "vez_attempt": job.attempts + 1,
+        }
 
-    def __enter__(self) -> ProcessSpan:
+    def __enter__(self) -> Observation:
+        if sentry := sys.modules.get("sentry_sdk"):
+            with suppress(Exception):
+                self._isolate(sentry)
         if _IS_INSTALLED:
             with suppress(Exception):  # A faulty propagator or exporter must not end a worker.
                 self._start(self._job)
+        self.context = copy_context()  # For a handler that never returns.
         return self
+
+    def _isolate(self, sentry: Any) -> None:
+        scope = self._exits.enter_context(sentry.isolation_scope())
+        scope.clear_breadcrumbs()
+        scope.set_new_propagation_context()
+        scope.set_transaction_name(self._job.type or self._job.queue, source="task")
+        for name, value in self.fields.items():
+            if value:
+                scope.set_tag(name, str(value))
 
     def _start(self, job: Job) -> None:
         if len(_metered_types) < _METERED_TYPES_MAX:
@@ -107,18 +128,31 @@ class ProcessSpan:
             attributes.update({"messaging.message.id": job.id, "messaging.vez.attempt": job.attempts + 1})
             self._span = _TRACER.start_span(f"process {job.queue}", current, trace.SpanKind.CONSUMER, attributes)
             current = trace.set_span_in_context(self._span, current)
-        self._token = context.attach(current)
+        self._exits.callback(context.detach, context.attach(current))
+        self.is_recording = True
 
     def __exit__(self, *_: object) -> None:
-        if self._token is None:
-            return
-        context.detach(self._token)
-        if self.error is not None:
-            self._labels["error.type"] = type(self.error).__qualname__
+        if self.is_recording:
+            self._seconds, self._ended_ns = time.monotonic() - self._started, time.time_ns()
+        self.context = copy_context()
         with suppress(Exception):
-            _DURATION.record(time.monotonic() - self._started, self._labels)
+            self._exits.close()
+
+    def end(self, kind: str, error: BaseException | None, is_for_sentry: bool) -> None:
+        """Call it in `context`, and before the error is logged, because Sentry keeps only the first report of it."""
+        if is_for_sentry and (sentry := sys.modules.get("sentry_sdk")):  # Its SDK 3 ignores logs by default.
+            with suppress(BaseException):  # Printing an error runs code of the application.
+                sentry.capture_exception(error)
+        if not self.is_recording:
+            return
+        self._labels["messaging.vez.outcome"] = kind
+        if error is not None:
+            self._labels["error.type"] = type(error).__qualname__
+        with suppress(Exception):
+            _DURATION.record(self._seconds or time.monotonic() - self._started, self._labels)
             if self._span:
-                _end(self._span, self.error)
+                self._span.set_attribute("messaging.vez.outcome", kind)
+                _end(self._span, error, self._ended_ns)
 
 
 def _is_tracing() -> bool:
@@ -137,10 +171,10 @@ def _attributes(operation: str, queue: str, job_type: str, tenant: str) -> dict[
     return {name: value for name, value in attributes.items() if value}
 
 
-def _end(span: trace.Span, error: BaseException | None) -> None:
+def _end(span: trace.Span, error: BaseException | None, ended_ns: int | None = None) -> None:
     if error is not None:
         span.set_attribute("error.type", type(error).__qualname__)
         span.set_status(trace.StatusCode.ERROR)
         with suppress(BaseException):  # Printing an error runs code of the application.
-            span.record_exception(error)
-    span.end()
+            span.record_exception(error, timestamp=ended_ns)
+    span.end(ended_ns)

@@ -20,15 +20,16 @@ from typing import Any, Callable
 
 from . import _handler, _job_router, _message
 from ._async_client import AsyncClient
+from ._attempt import StopReason
 from ._client import Client
-from ._handler import Handler, Outcome
-from ._job import Job, Permanent, StopReason, StopSignal, job_of
+from ._handler import Handler, HandlerResult
+from ._job import Decline, Job, Permanent, StopSignal, job_of
 from ._message import Message
 from ._proto import service_pb2
 from ._runners import CallingThread, DrainingTasks
 from ._status import Counts
 
-__all__ = ["Broker", "Outcome", "broker", "job", "run", "run_async"]
+__all__ = ["Broker", "HandlerResult", "broker", "job", "run", "run_async"]
 
 _START_SECONDS = 60
 _DRAIN_SECONDS = 60
@@ -70,11 +71,12 @@ def _delivered(queue: str, sent: service_pb2.NewMessage, tenant: str, lane: str,
     return job_of(delivery, signal)
 
 
-def run(handler: Handler, message: Message | Job) -> Outcome:
-    """Calls a handler as a worker does, without a broker. What the handler raises is in the outcome.
+def run(handler: Handler, message: Message | Job) -> HandlerResult:
+    """Calls a handler as a worker does, without a broker. What the handler raises is in the result.
 
     Takes a message, or the result of `job`. An ``async def`` handler runs on a new event loop: in an async test, use
-    `run_async`. Timeouts do not apply.
+    `run_async`. Timeouts do not apply. Raises AssertionError if the handler declines the job, because it has no handler
+    for its type or cannot decode its payload.
     """
     if _handler.is_coroutine_function(handler):
         return asyncio.run(run_async(handler, message))
@@ -83,30 +85,34 @@ def run(handler: Handler, message: Message | Job) -> Outcome:
     return _completed(_handler.run(handler, given), given)
 
 
-async def run_async(handler: Handler, message: Message | Job) -> Outcome:
+async def run_async(handler: Handler, message: Message | Job) -> HandlerResult:
     """Like `run`, for an ``async def`` handler on the running event loop."""
     _handler.validate(handler, is_async=True)
     given = message if isinstance(message, Job) else job(message)
     return _completed(await _handler.run_async(handler, given), given)
 
 
-def _completed(outcome: Outcome, given: Job) -> Outcome:
+def _completed(result: HandlerResult, given: Job) -> HandlerResult:
     """Adds what only tests need, and lets the job run again."""
     effects = given._effects
     messages, effects.messages, effects.has_ended = effects.messages, [], False
     effects.open_batches = 0
-    if outcome.verdict == "ack" and (conflict := _find_conflict(messages)):
-        outcome = Outcome("permanent", error=conflict, used=outcome.used)
-    elif outcome.verdict == "ack":
-        outcome.published = [
-            _delivered(queue, each, given.tenant, given.lane, StopSignal()) for queue, each in messages
-        ]
-    elif (
-        given._limits.is_last_of_type and outcome._uses_attempt and given.stop_reason not in ("shutdown", "lease_lost")
-    ):
-        outcome.verdict = "permanent"
-    outcome.progress = given.progress
-    return outcome
+    if isinstance(result.error, Decline):
+        raise _declined(result.error)
+    if result.verdict == "ack" and (conflict := _find_conflict(messages)):
+        result = HandlerResult("permanent", error=conflict, used=result.used)
+    elif result.verdict == "ack":
+        result.published = [_delivered(queue, each, given.tenant, given.lane, StopSignal()) for queue, each in messages]
+    elif given._limits.is_last_of_type and result._uses_attempt and given.stop_reason not in ("shutdown", "lease_lost"):
+        result.verdict = "permanent"
+    result.progress = given.progress
+    return result
+
+
+def _declined(error: Decline) -> AssertionError:
+    failure = AssertionError(f"The handler declined the job: {error}")
+    failure.__cause__ = error
+    return failure
 
 
 def _find_conflict(messages: list[tuple[str, service_pb2.NewMessage]]) -> Permanent | None:
@@ -183,6 +189,8 @@ class _Jobs:
     def __exit__(self, _: object, error: BaseException | None, __: object) -> None:
         if isinstance(error, AssertionError):
             self._assertion = self._assertion or error
+        elif isinstance(error, Decline):
+            self._assertion = self._assertion or _declined(error)
 
     def result(self) -> int:
         if self._assertion:
@@ -210,7 +218,7 @@ class Broker:
         It does not wait for delays, retries, rates or pauses. The handler runs on the calling thread, so it shares the
         test's database transaction. An ``async def`` handler runs on a new event loop: in an async test, use
         `drain_async`. Raises RuntimeError if the queue does not exist, or has work after a minute. Also raises an
-        AssertionError of the handler. Any other error only fails its job.
+        AssertionError at once if the handler raises one or declines a job. Any other error only fails its job.
         """
         if _handler.is_coroutine_function(handler):
             return asyncio.run(self.drain_async(queue, handler))
@@ -226,10 +234,10 @@ class Broker:
             runner = CallingThread(count)
             consumer = client._consume(queue, count, lambda _: runner, 1)
             try:
-                self._await_idle(queue, runner.run_next)
+                self._await_idle(queue, jobs, runner.run_next)
             finally:
                 consumer.stop()
-                while not consumer._ended.done():  # A last job may have arrived.
+                while not consumer._shell.ended.done():  # A last job may have arrived.
                     runner.run_next(_POLL_SECONDS)
         return jobs.result()
 
@@ -246,15 +254,16 @@ class Broker:
 
         async with AsyncClient(self.address, api_key="", shutdown_timeout=1) as client:
             client._client._consume(queue, count, DrainingTasks, 1)
-            await asyncio.to_thread(self._await_idle, queue)
+            await asyncio.to_thread(self._await_idle, queue, jobs)
         return jobs.result()
 
-    def _await_idle(self, queue: str, wait: Callable[[float], None] = time.sleep) -> None:
+    def _await_idle(self, queue: str, jobs: _Jobs, wait: Callable[[float], None] = time.sleep) -> None:
         deadline = time.monotonic() + _DRAIN_SECONDS
         while int(self._explain(queue).get("workersWanted", 0)):
             if time.monotonic() > deadline:
                 raise RuntimeError(f"Queue {queue} still has work after {_DRAIN_SECONDS} s")
             wait(_POLL_SECONDS)
+            jobs.result()
 
     def _explain(self, queue: str) -> Any:
         body, headers = json.dumps({"queue": queue}).encode(), {"Content-Type": "application/json"}

@@ -5,17 +5,17 @@ from __future__ import annotations
 import inspect
 import os
 import socket
-from traceback import format_exc
+from traceback import format_exception
 from typing import Any, Callable
 
 from django.tasks import TaskResultStatus, signals
 from django.utils import timezone
 from django.utils.json import normalize_json
 
-from .. import _handler, _telemetry
 from .._handler import Handler
-from .._job import Job, Pause, Permanent, Snooze, Stopped
+from .._job import Job, Permanent
 from .._message import to_json
+from .._outcomes import Outcome
 from . import _results
 from ._results import TaskResult, to_datetime
 from ._tasks import Task, TaskContext
@@ -24,13 +24,8 @@ from ._tasks import Task, TaskContext
 _VALUE_BYTES_MAX = 64_000
 
 
-def run(
-    sender: type, task: Task, job: Job, payload: dict[str, Any], wrap: Callable[[Handler], Handler]
-) -> dict[str, Any]:
-    """Returns the envelope with the task's return value, or raises the task's error.
-
-    `sender` is the sender of the signals. `wrap` adds the backend's middleware and limits to the call of the task.
-    """
+def start(sender: type, task: Task, job: Job, payload: dict[str, Any]) -> TaskResult:
+    """Returns the result of a running task, and sends task_started."""
     envelope = _open_envelope(job)
     result = _results.create(
         task,
@@ -46,23 +41,25 @@ def run(
         counts=job.counts,
     )
     signals.task_started.send(sender, task_result=result)
+    return result
+
+
+def run(result: TaskResult, job: Job, wrap: Callable[[Handler], Handler]) -> dict[str, Any]:
+    """Returns the envelope with the task's return value, or raises the task's error.
+
+    `wrap` adds the backend's middleware and limits to the call of the task.
+    """
+    task, envelope = result.task, job._effects.envelope or {}
     arguments: dict[str, Any] = {"task_result": result, "job": job}
     context = [TaskContext(**arguments)] if task.takes_context else []
 
     def call(job: Job) -> Any:
         return _storable(task.call(*context, *result.args, **result.kwargs), job._effects.keeps_result)
 
-    try:
-        value = wrap(call)(job)
-    except (Exception, Stopped) as error:
-        if _is_final(job, error):
-            if job.stop_reason != "cancelled":  # Django logs the error before the client does, without these fields.
-                _telemetry.report_error(error, _handler.log_fields(job))
-            result.errors.append(_results.task_error(type(error), format_exc()))
-            _finish(sender, job, result, TaskResultStatus.FAILED, None)
-        raise
-    _finish(sender, job, result, TaskResultStatus.SUCCESSFUL, value)
-    return {**envelope, "finished": result.finished_at.timestamp(), "progress": job.progress, "value": value}
+    value = wrap(call)(job)
+    finished_at = timezone.now()
+    result._update(finished_at=finished_at, _return_value=value)
+    return {**envelope, "finished": finished_at.timestamp(), "progress": job.progress, "value": value}
 
 
 def _open_envelope(job: Job) -> dict[str, Any]:
@@ -74,18 +71,20 @@ def _open_envelope(job: Job) -> dict[str, Any]:
     return job._effects.envelope
 
 
-def _finish(sender: type, job: Job, result: TaskResult, status: TaskResultStatus, value: Any) -> None:
-    result._update(status=status, finished_at=timezone.now(), progress=job.progress, _return_value=value)
-    # A receiver that fails must not repeat the task.
-    signals.task_finished.send_robust(sender, task_result=result)
-
-
-def _is_final(job: Job, error: BaseException) -> bool:
-    """Whether the broker does not deliver the task again after this error."""
-    if job.stop_reason in ("shutdown", "lease_lost"):
-        return False
-    is_counted = not isinstance(error, Snooze) and not (isinstance(error, Pause) and error.limit)
-    return isinstance(error, Permanent) or (job.is_last_attempt and is_counted)
+def finish(sender: type, result: TaskResult, job: Job, outcome: Outcome) -> None:
+    """Sends task_finished if the broker has ended the task."""
+    if outcome.kind not in ("succeeded", "dead", "cancelled"):
+        return
+    status = TaskResultStatus.SUCCESSFUL if outcome.kind == "succeeded" else TaskResultStatus.FAILED
+    result._update(status=status, finished_at=result.finished_at or timezone.now(), progress=job.progress)
+    try:
+        if error := outcome.error:
+            result.errors.append(_results.task_error(type(error), "".join(format_exception(error))))
+            raise error  # Django's own receiver logs the current exception.
+    except BaseException:
+        signals.task_finished.send_robust(sender, task_result=result)
+    else:
+        signals.task_finished.send_robust(sender, task_result=result)
 
 
 def _storable(value: Any, is_kept: bool) -> Any:

@@ -24,13 +24,14 @@ from django.utils.crypto import get_random_string
 from django.utils.json import normalize_json
 from django.utils.module_loading import autodiscover_modules, import_string
 
-from .. import _arguments, _message, _middleware, _settings
+from .. import _arguments, _message, _middleware, _outcomes, _settings
 from .._errors import VezError
 from .._handler import Handler
-from .._job import Job, Permanent
+from .._job import Decline, Job, UnknownType
 from .._job_type import JobType
 from .._message import NAME_BYTES_MAX, Message
 from .._middleware import Middleware
+from .._outcomes import Outcome, OutcomeHook
 from .._proto import service_pb2
 from .._status import Status
 from . import _attempts, _results, _transactions
@@ -40,6 +41,7 @@ from ._transactions import ImmediateClient, Wait
 
 _LOG = logging.getLogger("vez")
 
+_PAYLOAD = {"task": str, "args": list, "kwargs": dict}
 _KEYS = {"BACKEND", "QUEUES", "OPTIONS"}
 _OPTIONS = {
     "client": {},
@@ -52,6 +54,7 @@ _OPTIONS = {
     "outbox": False,
     "database": db.DEFAULT_DB_ALIAS,
     "middleware": [],
+    "on_outcome": None,
     "headers": None,
 }
 
@@ -101,16 +104,20 @@ class Backend(BaseTaskBackend):
         on_commit, outbox = (_arguments.boolean(name, self.options[name]) for name in ("on_commit", "outbox"))
         if outbox and not on_commit:
             raise ValueError("outbox cannot be combined with on_commit=False")
-        if misplaced := self.options["client"].keys() & {"middleware", "headers"}:
+        if misplaced := self.options["client"].keys() & {"middleware", "on_outcome", "headers"}:
             raise ValueError(f"move {min(misplaced)} from OPTIONS['client'] to OPTIONS")
         for path in self.options["tasks"]:
             self._job_type(path, min(self.queues))
 
-    # These two are imported lazily, because their modules may define tasks.
+    # These are imported lazily, because their modules may define tasks.
 
     @cached_property
     def _middleware(self) -> tuple[Middleware, ...]:
         return _middleware.validate([_resolve(each) for each in self.options["middleware"]], is_async=False)
+
+    @cached_property
+    def _on_outcome(self) -> OutcomeHook | None:
+        return _outcomes.validate(_resolve(self.options["on_outcome"]), may_be_async=False)
 
     @cached_property
     def _headers(self) -> Any:
@@ -144,10 +151,10 @@ class Backend(BaseTaskBackend):
     def check_worker(self) -> None:
         """Raises ImproperlyConfigured if the options do not match the project's tasks and middleware."""
         try:
-            _ = self._middleware, self._headers
+            _ = self._middleware, self._on_outcome, self._headers
             for path in self.options["tasks"]:
                 _import_task(path)
-        except (ImportError, Permanent, TypeError) as error:
+        except (ImportError, Decline, TypeError) as error:
             raise ImproperlyConfigured(f"TASKS[{self.alias!r}]['OPTIONS']: {error}") from None
         self._check_tenant_argument()
 
@@ -252,7 +259,7 @@ class Backend(BaseTaskBackend):
 
     def _tenant(self, task: Task, args: Any, kwargs: Any) -> object:
         """Also raises TypeError for arguments that the task does not take, which would fail in every attempt."""
-        bound = inspect.signature(task.func).bind(*[None] * task.takes_context, *args, **kwargs)
+        bound = _bind_arguments(task, args, kwargs)
         bound.apply_defaults()
         name = self.options["tenant_argument"]
         tenant = bound.arguments.get(name, kwargs.get(name))
@@ -342,11 +349,28 @@ class Backend(BaseTaskBackend):
             _transactions.close_old_connections()
 
     def _run(self, job: Job) -> dict[str, Any]:
+        job._effects.on_outcome = partial(self._report, None)
         payload = job.json()
-        if not isinstance(payload, dict) or not payload.keys() >= {"task", "args", "kwargs"}:
-            raise Permanent("the message is not a Django task")
+        if not isinstance(payload, dict) or not all(map(isinstance, map(payload.get, _PAYLOAD), _PAYLOAD.values())):
+            raise Decline("the message is not a Django task")
         task = _import_task(payload["task"]).using(queue_name=job.queue, backend=self.alias)
-        return _attempts.run(type(self), task, job, payload, partial(self._wrap, task))
+        try:
+            _bind_arguments(task, payload["args"], payload["kwargs"])
+        except TypeError as error:  # Another release has changed the task's parameters.
+            raise Decline(f"invalid arguments: {error}") from None
+        result = _attempts.start(type(self), task, job, payload)
+        job._effects.on_outcome = partial(self._report, result)
+        return _attempts.run(result, job, partial(self._wrap, task))
+
+    def _report(self, result: TaskResult | None, job: Job, outcome: Outcome) -> None:
+        _transactions.close_old_connections()
+        try:
+            if result:
+                _attempts.finish(type(self), result, job, outcome)
+            if self._on_outcome:
+                self._on_outcome(job, outcome)
+        finally:
+            _transactions.close_old_connections()
 
     def _wrap(self, task: Task, call: Handler) -> Handler:
         """Adds the middleware, and the attempt limit and timeout from the option ``tasks``."""
@@ -358,11 +382,19 @@ class Backend(BaseTaskBackend):
         return _middleware.wrap(limited, self._middleware, self._headers)
 
 
+def _bind_arguments(task: Task, args: Any, kwargs: Any) -> inspect.BoundArguments:
+    return inspect.signature(task.func).bind(*[None] * task.takes_context, *args, **kwargs)
+
+
 def _import_task(path: str) -> Task:
+    """Declines the job if this release does not have its task."""
     if path not in _tasks:
-        import_string(path)  # After an ImportError, a newer worker may get the next attempt.
+        try:
+            import_string(path)
+        except Exception as error:
+            raise UnknownType(f"unknown job type {path}: {type(error).__name__}: {error}") from None
     if path not in _tasks:
-        raise Permanent(f"{path} is not a task of this backend")
+        raise UnknownType(f"unknown job type {path}: it is not a task of this backend")
     return _tasks[path]
 
 

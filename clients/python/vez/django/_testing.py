@@ -5,18 +5,22 @@ from __future__ import annotations
 from collections import deque
 from collections.abc import Iterable, Iterator
 from contextlib import contextmanager
+from contextvars import copy_context
 from datetime import timedelta
 from types import SimpleNamespace
 from typing import Any, NoReturn
 
 from django.tasks import signals
 
-from .. import _handler, _message, testing
+from .. import _handler, _message, _outcomes, testing
 from .._client import CancelResult, Handle, _locate
-from .._job import Job, StopSignal
+from .._handler import HandlerResult
+from .._job import Decline, Job, StopSignal
 from .._message import BATCH_TIMEOUT, Message, Published
+from .._outcomes import Outcome
 from .._proto import service_pb2
 from .._status import FINAL, Status, counts_of, status_of
+from .._telemetry import Observation
 from . import _results
 from ._backend import Backend
 from ._results import TaskResult
@@ -30,7 +34,8 @@ class TestBackend(Backend):
     """Runs each task once, immediately and on the calling thread, followed by the tasks that it publishes.
 
     It takes the options of `Backend`. Delayed tasks and schedules do not run, and transactions, retries, limits and key
-    conflicts do not apply. A task's AssertionError is raised; any other error makes the task ``FAILED``.
+    conflicts do not apply. A declined task or a task's AssertionError fails the test; any other error makes the
+    task ``FAILED``.
     """
 
     __test__ = False  # For pytest.
@@ -139,17 +144,15 @@ class _Run:
 
     def _attempt(self, job: Job, state: service_pb2.LookupResponse) -> None:
         job.counts = counts_of(state)
-        outcome = _handler.run(self._backend._run, job)
-        if isinstance(outcome.error, (AssertionError, KeyboardInterrupt)):
-            raise outcome.error
+        result = copy_context().run(self._execute, job)
         state.progress = job._effects.progress
-        if has_succeeded := outcome.verdict == "ack":
-            state.state, state.result = service_pb2.JOB_STATE_SUCCEEDED, _message.to_json("result", outcome.result)
+        if has_succeeded := result.verdict == "ack":
+            state.state, state.result = service_pb2.JOB_STATE_SUCCEEDED, _message.to_json("result", result.result)
             for queue, message in job._effects.messages:
                 message.tenant = job._requested_tenant
                 self.add(queue, message, job.lane)
-        elif outcome._uses_attempt:
-            state.state, state.attempts, state.error = service_pb2.JOB_STATE_DEAD, 1, outcome._text
+        elif result._uses_attempt:
+            state.state, state.attempts, state.error = service_pb2.JOB_STATE_DEAD, 1, result._text
         else:
             return
         if job._effects.batch is not None:
@@ -158,6 +161,22 @@ class _Run:
             counts.succeeded += has_succeeded
             counts.failed += not has_succeeded
             counts.all_succeeded &= has_succeeded and (job.counts is None or job.counts.all_succeeded)
+
+    def _execute(self, job: Job) -> HandlerResult:
+        with Observation(job) as observation:
+            result = _handler.run(self._backend._run, job)
+            if isinstance(result.error, (AssertionError, KeyboardInterrupt)):
+                raise result.error
+            if isinstance(result.error, Decline):
+                raise testing._declined(result.error)
+            if result.verdict == "ack":
+                outcome = Outcome("succeeded")
+            else:
+                outcome = Outcome("dead" if result._uses_attempt else "postponed", result.error, result._uses_attempt)
+            _outcomes.record(observation, result, outcome)
+            if hook := job._effects.on_outcome:
+                hook(job, outcome)
+        return result
 
     def _counts(self, batch: service_pb2.BatchRef) -> Any:
         return self._follow_ups[batch.queue, batch.unique_key][1].counts

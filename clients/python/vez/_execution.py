@@ -1,0 +1,102 @@
+"""One call of a handler."""
+
+from __future__ import annotations
+
+import sys
+import threading
+from types import TracebackType
+from typing import Protocol
+
+from . import _handler
+from ._attempt import Attempt
+from ._handler import Handler, HandlerResult
+from ._job import Job, Permanent, StopSignal, job_of
+from ._telemetry import Observation
+
+
+class Events(Protocol):
+    """The events of the state machine that a handler's thread reports."""
+
+    def begin(self, attempt: Attempt) -> bool: ...
+
+    def limit(self, attempt: Attempt, timeout_ms: int, is_last_attempt: bool) -> None: ...
+
+    def progress(self, attempt: Attempt, value: bytes) -> None: ...
+
+    def returned(self, attempt: Attempt, result: HandlerResult) -> None: ...
+
+
+class Execution:
+    """Connects a job with its attempt in the state machine, which the handler cannot reach."""
+
+    job: Job
+    observation: Observation
+
+    def __init__(self, attempt: Attempt, events: Events) -> None:
+        self.id = attempt.id
+        self.signal = StopSignal()
+        self.result: HandlerResult | None = None  # Once the handler has ended, or has been abandoned.
+        self.is_abandoned = False
+        self._attempt: Attempt | None = attempt  # Until the handler has ended, so that no cycle keeps the payload.
+        self._events = events
+        self._thread: int | None = None
+
+    def run(self, handler: Handler) -> None:
+        """Calls the handler if its lease is valid. The caller provides a fresh context."""
+        self._thread = threading.get_ident()
+        result = None
+        with self._observe():
+            if self._begin():
+                result = _handler.run(handler, self.job)
+        self._end(result)
+
+    async def run_async(self, handler: Handler) -> None:
+        result = None
+        try:
+            with self._observe():
+                if self._begin():
+                    result = HandlerResult("retry", _text="interrupted")  # If Ctrl-C hits the handler.
+                    result = await _handler.run_async(handler, self.job)
+        finally:
+            self._end(result)
+
+    def _observe(self) -> Observation:
+        assert self._attempt
+        self.job = job_of(self._attempt.delivery, self.signal)
+        self.job._effects.worker = self
+        self.observation = Observation(self.job)
+        return self.observation
+
+    def _begin(self) -> bool:
+        return self._attempt is not None and self._events.begin(self._attempt)
+
+    def _end(self, result: HandlerResult | None) -> None:
+        attempt, self._attempt = self._attempt, None
+        self.job._effects.worker = None
+        if attempt and result:
+            self.result = self.result or result
+            self._events.returned(attempt, result)
+
+    def limit(self, timeout_ms: int, is_last_attempt: bool) -> None:
+        if attempt := self._attempt:
+            self._events.limit(attempt, timeout_ms, is_last_attempt)
+
+    def progress(self, value: bytes) -> None:
+        if attempt := self._attempt:
+            self._events.progress(attempt, value)
+
+    def abandon(self) -> str:
+        """Records an error that shows where the handler hangs, and returns its stack trace."""
+        self.is_abandoned = True
+        trace, frame = None, sys._current_frames().get(self._thread or 0)
+        while frame and frame.f_code is not _handler.run.__code__:
+            trace, frame = TracebackType(trace, frame, frame.f_lasti, frame.f_lineno or 0), frame.f_back
+        error = TimeoutError(f"the handler ignored the stop signal ({self.signal.reason}), and was abandoned")
+        self.result = HandlerResult("retry", error=error.with_traceback(trace if frame else None), _text=str(error))
+        return _handler.stack_of(error)
+
+    def error(self, rejection: str) -> BaseException | None:
+        """Returns the error for the outcome."""
+        if rejection:
+            self.result = HandlerResult("permanent", error=Permanent(rejection), _text=rejection)
+        return self.result.error if self.result else None
