@@ -158,7 +158,7 @@ def test_worker_whose_loop_has_closed_keeps_no_messages(broker, client, queue, c
 
     consumer = asyncio.run(main())
     client.publish(queue, b"kept")
-    consumer._consumer._ended.result(PATIENCE)
+    consumer._consumer._shell.ended.result(PATIENCE)
     assert "event loop is closed" in caplog.text
     assert broker.take(queue)[0] == b"kept"
 
@@ -172,7 +172,7 @@ def test_signal_finishes_short_job_and_releases_long_one(python, broker, client,
             client = vez.AsyncClient(shutdown_timeout=2)
             async def handle(job):
                 print('started', job.json())
-                while not consumer._consumer._is_stopping: await asyncio.sleep(0.01)
+                while not consumer._consumer._shell.is_stopping: await asyncio.sleep(0.01)
                 await asyncio.sleep(job.json())
             consumer = client.consume(queue, handle, concurrency=2)
             await client.run()

@@ -117,8 +117,8 @@ def test_settles_more_at_once_than_fits_into_a_request(broker, client, queue):
 def test_waits_for_its_queue_to_be_created_and_recreated(broker, client, caplog):
     queue, jobs = uuid.uuid4().hex, SimpleQueue()
     client.consume(queue, jobs.put)
-    for times in (1, 2):
-        wait_until(lambda times=times: caplog.text.count("does not exist") == times)
+    wait_until(lambda: "does not exist" in caplog.text)
+    for _ in range(2):
         broker.create_queue(queue)
         assert client.publish(queue, b"").id == jobs.get(timeout=PATIENCE).id
         wait_until(lambda: broker.depth(queue) == 0)
@@ -138,48 +138,6 @@ def test_logs_and_raises_rejection(caplog):
     assert "the worker stopped" in caplog.text
 
 
-def test_signals_and_logs_lost_lease(broker, client, proxy, caplog):
-    queue = broker.create_queue(lease_ms=1_000, max_attempts=5)
-    jobs, release = SimpleQueue(), threading.Event()
-    with vez.Client(proxy.address) as worker:
-        worker.consume(queue, lambda job: jobs.put(job) or release.wait(PATIENCE))
-        published = client.publish(queue, b"")
-        job = jobs.get(timeout=PATIENCE)
-        proxy.is_silent = True
-        assert job.stop.wait(PATIENCE) and job.stop_reason == "lease_lost"
-        broker.take(queue)
-        proxy.is_silent = False
-        proxy.reset()
-        wait_until(lambda: f"lost the lease of message {published.id}" in caplog.text)
-        release.set()
-    assert caplog.text.count("lost the lease") == 1
-
-
-def test_job_that_ignores_the_shutdown_is_logged_and_released(broker, queue, caplog):
-    jobs, release = SimpleQueue(), threading.Event()
-    with vez.Client(broker.address, shutdown_timeout=0.1) as client:
-        client.consume(queue, lambda job: jobs.put(job) or release.wait(PATIENCE), concurrency=2)
-        client.publish_all(messages_for(queue, [b"", b""]))
-        ids = [jobs.get(timeout=PATIENCE).id for _ in range(2)]
-    release.set()
-    assert all(f"{each} ignores the stop signal (shutdown)" in caplog.text for each in ids)
-    wait_until(lambda: broker.stat(queue, "activeConsumers") == 0)
-    assert (broker.depth(queue), broker.stat(queue, "inFlight")) == (2, 0)
-
-
-def test_stopping_consumer_returns_new_messages_at_once(broker, client, queue):
-    jobs, release = SimpleQueue(), threading.Event()
-    consumer = client.consume(queue, lambda job: jobs.put(job) or release.wait(PATIENCE), concurrency=2)
-    client.publish(queue, b"running")
-    jobs.get(timeout=PATIENCE)
-    consumer.stop(PATIENCE)
-    client.publish(queue, b"new")
-    assert broker.take(queue)[0] == b"new"
-    release.set()
-    consumer.wait()
-    assert (broker.depth(queue), broker.depth(queue + ".dlq"), jobs.empty()) == (0, 0, True)
-
-
 def test_finishes_job_if_connection_breaks_during_shutdown(broker, proxy, queue):
     jobs, release = SimpleQueue(), threading.Event()
     with vez.Client(proxy.address) as client:
@@ -188,7 +146,7 @@ def test_finishes_job_if_connection_breaks_during_shutdown(broker, proxy, queue)
         jobs.get(timeout=PATIENCE)
         consumer.stop()
         proxy.reset()
-        wait_until(lambda: consumer._stream_number > 0)
+        wait_until(lambda: consumer._shell._stream_number > 0)
         release.set()
     assert (broker.depth(queue), broker.depth(queue + ".dlq")) == (0, 0)
 

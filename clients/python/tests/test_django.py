@@ -59,6 +59,11 @@ def return_unstorable(is_large):
     return "x" * 70_000 if is_large else {1}
 
 
+@task(takes_context=True)
+def continue_in_a_missing_queue(context):
+    context.job.then(vez.Message("missing", ""))
+
+
 used_connections = []
 
 
@@ -138,6 +143,7 @@ def test_run_after(tasks):
     [
         (fail, [], 2, KeyError, "missing"),
         (fail, [True], 1, vez.Permanent, "never"),
+        (continue_in_a_missing_queue, [], 1, Exception, "cannot publish"),
         (return_unstorable, [False], 1, vez.Permanent, "its return value cannot be stored"),
         (return_unstorable, [True], 1, vez.Permanent, "its return value cannot be stored"),
     ],
@@ -168,9 +174,32 @@ def test_unknown_ids(tasks):
             default_task_backend.get_result(each)
 
 
-def test_worker_only_calls_tasks(tasks):
-    for payload in [[], {"task": "os.system", "id": "", "args": ["false"], "kwargs": {}}]:
-        assert vez.testing.run(default_task_backend.handle, vez.Message("default", payload)).verdict == "permanent"
+@pytest.mark.parametrize(
+    ("path", "arguments", "text"),
+    [
+        ("os.system", ["false"], "unknown job type os.system: it is not a task"),
+        ("new_app.tasks.report", [], "unknown job type new_app.tasks.report: ModuleNotFoundError"),
+        (f"{__name__}.report", [], "unknown job type .*report: ImportError"),
+        (f"{__name__}.add", [1, 2, "acme", "new"], "invalid arguments"),
+        (f"{__name__}.add", None, "not a Django task"),
+    ],
+)
+def test_worker_declines_what_its_release_cannot_run(tasks, path, arguments, text):
+    message = vez.Message(tasks.queue, {"task": path, "args": arguments, "kwargs": {}})
+    with pytest.raises(AssertionError, match=f"declined the job: .*{text}"):
+        vez.testing.run(default_task_backend.handle, message)
+
+
+def test_new_task_waits_for_a_new_worker(broker, monkeypatch):
+    kinds = []
+    with Tasks(broker, on_outcome=lambda job, outcome: kinds.append(outcome.kind)) as tasks:
+        result = tasks(add).enqueue(1, 2)
+        with monkeypatch.context() as old, vez.Client(broker.address) as client:
+            old.setattr(vez.django._backend, "_tasks", {})
+            client.consume(tasks.queue, default_task_backend.handle)
+            wait_until(lambda: len(kinds) >= 2)
+        assert (tasks.finish(result).return_value, result.attempts) == (3, 1)
+    assert (set(kinds[:-1]), kinds[-1]) == ({"postponed"}, "succeeded")
 
 
 def test_closes_database_connections_between_jobs(tasks):

@@ -17,7 +17,7 @@ from harness import PATIENCE, throw
 from typing_extensions import TypedDict
 
 import vez
-from vez import _job_router, _message, testing
+from vez import _handler, _message, testing
 
 
 @dataclass
@@ -90,11 +90,11 @@ def test_producer_rejects_what_would_not_arrive(kind, payload, text):
 @pytest.mark.parametrize(
     ("name", "payload"), [("bill", "s3cret"), ("bill", {"amounts": {"s3cret": "s3cret"}}), ("ping", ["s3cret"])]
 )
-def test_invalid_payload_is_permanent_and_not_logged(name, payload, caplog):
-    outcome = testing.run(vez.route(bill.handler(echo), ping.handler(echo)), vez.Message("q", payload, type=name))
-    assert outcome.verdict == "permanent"
-    assert f"[{name}]" in caplog.text
-    assert "s3cret" not in caplog.text + outcome._stack
+def test_invalid_payload_is_declined_without_its_values(name, payload):
+    job = testing.job(vez.Message("q", payload, type=name))
+    nack = _handler.run(vez.route(bill.handler(echo), ping.handler(echo)), job)._settlement()
+    assert nack.HasField("decline") and not nack.decline.unknown_type
+    assert nack.error.startswith("invalid payload") and "s3cret" not in str(nack)
 
 
 def test_only_dict_works_without_pydantic(monkeypatch):
@@ -177,17 +177,18 @@ def test_fallback_gets_all_other_jobs():
     assert results == [[{}], "fallback", "fallback"]
 
 
-def test_unknown_type_is_snoozed_for_15_minutes(monkeypatch, caplog):
-    def verdict(name, seconds):
-        monkeypatch.setattr(_job_router, "monotonic", lambda: seconds)
-        return testing.run(handler, vez.Message("q", {}, type=name)).verdict
+@pytest.mark.parametrize(("name", "is_unknown"), [("new", True), ("", False)])
+def test_job_without_a_handler_is_declined(name, is_unknown):
+    nack = _handler.run(ping.handler(echo), testing.job(vez.Message("q", {}, type=name)))._settlement()
+    assert nack.HasField("decline") and nack.decline.unknown_type == is_unknown
 
-    handler = ping.handler(echo)
-    monkeypatch.setattr(_job_router, "_UNKNOWN_TYPES_MAX", 2)
-    assert [verdict("new", each) for each in (0, 10, 899)] == ["snooze"] * 3
-    assert caplog.text.count("unknown job type new") == 2
-    assert [verdict(each, 900) for each in ("", "new", "a", "b", "c")] == ["retry"] * 2 + ["snooze"] * 3
-    assert len(handler._vez_route._unknown) == 2
+
+@pytest.mark.parametrize(("max_attempts", "verdict"), [(1, "permanent"), (2, "ack")])
+def test_job_with_one_attempt_does_not_start_again_after_its_worker_was_lost(max_attempts, verdict):
+    job_type = vez.JobType("t", dict, queue="q", max_attempts=max_attempts)
+    job = testing.job(job_type.message({}))
+    job._limits.losses = 1
+    assert testing.run(job_type.handler(echo), job).verdict == verdict
 
 
 @pytest.mark.parametrize(

@@ -249,7 +249,7 @@ def test_cancellation_needs_no_extension_and_is_logged_once(broker, client, capl
         client.cancel(published)
         job.stop.wait()
 
-    monkeypatch.setattr("vez._consumer._EXTEND_SECONDS", 600)
+    monkeypatch.setattr("vez._attempt._EXTEND_MS", 600_000)
     published = client.publish(broker.create_queue(lease_ms=600_000), "x", handle=True)
     client.consume(published.queue, handler)
     wait_until(lambda: "not published" in caplog.text)

@@ -6,10 +6,9 @@ import time
 from contextlib import suppress
 
 import pytest
-from harness import PATIENCE, throw
+from harness import PATIENCE
 
 import vez
-from vez import testing
 from vez._proto import service_pb2
 
 
@@ -96,7 +95,12 @@ def test_async_middleware_runs_in_order_and_cannot_abandon_the_handler(broker, q
 
 
 def test_invalid_options():
-    for options in ({"middleware": skip}, {"middleware": [lambda job: 1]}, {"headers": {"a": "b"}}):
+    for options in (
+        {"middleware": skip},
+        {"middleware": [lambda job: 1]},
+        {"headers": {"a": "b"}},
+        {"on_outcome": len},
+    ):
         with pytest.raises(TypeError, match=min(options)):
             vez.Client(**options)
     with pytest.raises(TypeError, match="async def"):
@@ -124,25 +128,6 @@ def test_headers_reach_every_kind_of_message(broker, queue):
         row = client.outbox_row(message)
     assert service_pb2.NewMessage.FromString(row.pop("options")) == service_pb2.NewMessage(headers=expected)
     assert row == {"queue": queue, "tenant": "", "type": "", "payload": b"x"}
-
-
-@pytest.mark.parametrize(
-    ("error", "state", "levels"),
-    [
-        (KeyError(), {"attempts": 1}, ["WARNING"]),
-        (vez.Permanent(), {"attempts": 1}, ["ERROR"]),
-        (vez.Pause(1), {}, []),
-        (vez.Pause(1), {"is_last_attempt": True}, ["ERROR"]),
-        (vez.Snooze(1), {"is_last_attempt": True}, []),
-        (vez.Stopped(), {"stop_reason": "timeout"}, ["ERROR"]),
-        (vez.Stopped(), {"stop_reason": "shutdown", "is_last_attempt": True}, ["WARNING"]),
-        (vez.Stopped(), {"stop_reason": "cancelled"}, []),
-    ],
-)
-def test_log_levels(caplog, error, state, levels):
-    job = testing.job(vez.Message("q", ""), **state)
-    testing.run(lambda job: throw(error), job)
-    assert [each.levelname for each in caplog.records if getattr(each, "vez_id", "") == job.id] == levels
 
 
 @pytest.mark.parametrize("integrations", ["", "LoggingIntegration(event_level=40)"])
@@ -215,6 +200,7 @@ def test_one_trace_leads_from_a_request_through_a_chain(python):
             values = [each.attributes["messaging." + name] for name in ("message.id", "vez.job.type", "vez.tenant")]
             assert values == [published.id, "first", "acme"]
         assert first.attributes["messaging.vez.attempt"] == 1
+        assert [each.attributes["messaging.vez.outcome"] for each in (first, second)] == ["succeeded", "retrying"]
         assert first.status.is_ok and not second.status.is_ok
 
         scopes = reader.get_metrics_data().resource_metrics[0].scope_metrics

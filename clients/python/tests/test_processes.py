@@ -170,7 +170,7 @@ WORKER = """
         print('started')
         while not os.path.exists('finish'): job.stop.wait(0.01) and job.check_stop()
     def report():
-        while not consumer._is_stopping: time.sleep(0.01)
+        while not consumer._shell.is_stopping: time.sleep(0.01)
         print('stopping')
     consumer = client.consume(queue, handle)
     threading.Thread(target=report, daemon=True).start()
@@ -207,7 +207,7 @@ def test_stops_job_after_timeout_or_second_interrupt(python, client, queue, shut
     if number == signal.SIGINT:
         time.sleep(0.6)  # An earlier one would count as the same.
         worker.process.send_signal(number)
-    assert f"{published.id}: the handler failed: stopped (shutdown)" in worker.finish()
+    assert f"{published.id}: the job failed: stopped (shutdown)" in worker.finish()
 
 
 def test_finishes_job_if_a_parent_process_forwards_the_interrupt(python, broker, client, queue):

@@ -24,7 +24,7 @@ async def handle_async(job):
 
 @pytest.mark.parametrize("handler", [handle, handle_async])
 def test_runs_handler_without_broker(handler):
-    assert testing.run(handler, vez.Message("q", {"fails": False})) == testing.Outcome("ack", used={"tokens": 5})
+    assert testing.run(handler, vez.Message("q", {"fails": False})) == testing.HandlerResult("ack", used={"tokens": 5})
     assert testing.run(handler, vez.Message("q", {"fails": True})).verdict == "retry_after"
     assert testing.run(handler, testing.job(vez.Message("q", {"fails": True}), is_last_attempt=True)).verdict == "ack"
     assert isinstance(testing.run(handler, vez.Message("q", {})).error, KeyError)
@@ -54,6 +54,19 @@ def test_drain_raises_only_a_failed_assertion(broker, client, queue, handler):
     client.publish_all(messages_for(queue, [{}, {"is_right": False}, {"is_right": True}]))
     with pytest.raises(AssertionError, match="in the handler"):
         broker.temporary.drain(queue, handler)
+
+
+def test_drain_fails_if_a_job_is_declined(broker, client, queue):
+    client.publish(queue, {}, type="new")
+    with pytest.raises(AssertionError, match="unknown job type new"):
+        broker.temporary.drain(queue, vez.JobType("old", dict, queue=queue).handler(lambda job, payload: None))
+
+
+def test_drain_does_not_prefetch(broker, client, queue):
+    client.publish_all(messages_for(queue, range(1, 201)))
+    leased = []
+    broker.temporary.drain(queue, lambda job: job.json() % 50 or leased.append(broker.stat(queue, "inFlight")))
+    assert leased == [1] * 4
 
 
 def test_stops_broker_after_a_failure():

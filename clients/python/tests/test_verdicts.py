@@ -2,7 +2,6 @@
 
 import pickle
 import sys
-import threading
 import time
 from datetime import datetime, timedelta, timezone
 from email.utils import format_datetime
@@ -65,11 +64,11 @@ def test_verdict_may_name_a_time(convert):
         Forgetful(),
     ],
 )
-def test_invalid_verdict_is_an_ordinary_failure(verdict, caplog):
+def test_invalid_verdict_is_an_ordinary_failure(verdict):
     outcome = outcome_of(verdict)
     assert outcome.verdict == "retry"
     assert type(verdict).__name__ in str(outcome.error)
-    assert str(outcome.error) in caplog.text
+    assert str(outcome.error) in outcome._text
 
 
 @pytest.mark.skipif(sys.version_info < (3, 11), reason="has no exception groups")
@@ -77,12 +76,6 @@ def test_finds_verdict_of_a_task_group():
     group = ExceptionGroup  # noqa: F821
     assert outcome_of(group("", [group("", [vez.Snooze(1), vez.Snooze(1)])])).verdict == "snooze"
     assert outcome_of(group("", [vez.Permanent(), OSError()])).verdict == "retry"
-
-
-def test_logs_no_failure_for_snooze_and_pause(caplog):
-    outcome_of(vez.Snooze(1))
-    outcome_of(vez.Pause(1))
-    assert "Queue q," not in caplog.text
 
 
 @pytest.mark.parametrize(
@@ -101,11 +94,9 @@ def test_broker_applies_verdict(client, queue, verdict, attempts):
 
 
 @pytest.mark.parametrize("payload", [b"{", b"\xff", b"", b"[" * 30_000])
-def test_undecodable_payload_is_a_dead_letter_at_once(broker, client, queue, payload):
-    client.declare_queue(queue, max_attempts=0)
-    client.consume(queue, vez.Job.json)
-    client.publish(queue, payload)
-    assert "cannot decode the payload" in broker.failure(queue)
+def test_undecodable_payload_is_declined(payload):
+    with pytest.raises(AssertionError, match="declined the job: cannot decode the payload"):
+        testing.run(vez.Job.json, vez.Message("q", payload))
 
 
 def test_nacks_again_without_a_verdict_that_the_broker_refuses(broker, client, queue, caplog):
@@ -177,17 +168,3 @@ def test_shutdown_releases_the_message_whatever_the_verdict(broker, queue):
         job = jobs.get(timeout=PATIENCE)
     assert job.stop_reason == "shutdown"
     assert (broker.depth(queue), broker.stat(queue, "inFlight"), broker.depth(queue + ".dlq")) == (1, 0, 0)
-
-
-def test_handler_that_ignores_the_signal_is_not_acked_and_keeps_its_slot(broker, client, queue, caplog):
-    client.declare_queue(queue, timeout=0.1, max_attempts=1)
-    release = threading.Event()
-    client.consume(queue, lambda job: release.wait(PATIENCE))
-    first, _ = client.publish_all(messages_for(queue, [b"first", b"second"]))
-    assert "ignored the stop signal" in broker.failure(queue)
-    assert f"{first.id} ignores the stop signal (timeout)" in caplog.text
-    time.sleep(0.5)  # Enough for a wrong delivery.
-    assert (broker.depth(queue), broker.stat(queue, "inFlight")) == (1, 0)
-    release.set()
-    wait_until(lambda: broker.depth(queue) == 0)
-    assert broker.depth(queue + ".dlq") == 0

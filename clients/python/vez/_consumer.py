@@ -30,6 +30,9 @@ _LOG = logging.getLogger("vez")
 
 _CLIENT = "vez-python/1.0.0-rc.1"
 
+# What a request needs beside a large ack, such as the report of a start.
+_REQUEST_OVERHEAD_BYTES = 64
+
 
 def _clock() -> Now:
     return Now(time.monotonic_ns() // 1_000, int(time.time() * 1_000))
@@ -184,7 +187,7 @@ class Shell:
 
     def returned(self, attempt: Attempt, result: HandlerResult) -> None:
         settlement = result._settlement()
-        size = settlement.ByteSize()
+        size = settlement.ByteSize() + (_REQUEST_OVERHEAD_BYTES if result._done else 0)
         with self._lock:
             self._machine.returned(attempt, settlement, size, self._now())
             self._news.notify_all()

@@ -36,7 +36,7 @@ class Execution:
         self.id = attempt.id
         self.signal = StopSignal()
         self.result: HandlerResult | None = None  # Once the handler has ended, or has been abandoned.
-        self.is_abandoned = False
+        self.has_begun = self.is_abandoned = False
         self._attempt: Attempt | None = attempt  # Until the handler has ended, so that no cycle keeps the payload.
         self._events = events
         self._thread: int | None = None
@@ -44,21 +44,14 @@ class Execution:
     def run(self, handler: Handler) -> None:
         """Calls the handler if its lease is valid. The caller provides a fresh context."""
         self._thread = threading.get_ident()
-        result = None
         with self._observe():
-            if self._begin():
-                result = _handler.run(handler, self.job)
-        self._end(result)
+            result = _handler.run(handler, self.job) if self._begin() else None
+        self.end(result)
 
-    async def run_async(self, handler: Handler) -> None:
-        result = None
-        try:
-            with self._observe():
-                if self._begin():
-                    result = HandlerResult("retry", _text="interrupted")  # If Ctrl-C hits the handler.
-                    result = await _handler.run_async(handler, self.job)
-        finally:
-            self._end(result)
+    async def run_async(self, handler: Handler) -> HandlerResult | None:
+        """Like `run`, but the caller passes the result to `end`."""
+        with self._observe():
+            return await _handler.run_async(handler, self.job) if self._begin() else None
 
     def _observe(self) -> Observation:
         assert self._attempt
@@ -68,9 +61,11 @@ class Execution:
         return self.observation
 
     def _begin(self) -> bool:
-        return self._attempt is not None and self._events.begin(self._attempt)
+        self.has_begun = self._attempt is not None and self._events.begin(self._attempt)
+        return self.has_begun
 
-    def _end(self, result: HandlerResult | None) -> None:
+    def end(self, result: HandlerResult | None) -> None:
+        """Takes None if the handler was not called."""
         attempt, self._attempt = self._attempt, None
         self.job._effects.worker = None
         if attempt and result:

@@ -14,7 +14,7 @@ from typing import Callable
 
 from . import _process
 from ._execution import Execution
-from ._handler import Handler
+from ._handler import Handler, HandlerResult
 
 # The runner whose handler or outcome hook is the caller.
 current: contextvars.ContextVar[Runner | None] = contextvars.ContextVar("vez_runner", default=None)
@@ -122,7 +122,7 @@ class Tasks(Runner):
     def __init__(self, handler: Handler) -> None:
         super().__init__(handler)
         self._loop = asyncio.get_running_loop()
-        self._tasks: dict[Execution, asyncio.Task[None]] = {}  # Only used on the loop.
+        self._tasks: dict[Execution, asyncio.Task[HandlerResult | None]] = {}  # Only used on the loop.
 
     def start(self, execution: Execution) -> None:
         def begin() -> None:
@@ -130,12 +130,15 @@ class Tasks(Runner):
             self._tasks[execution] = task
             task.add_done_callback(end)
 
-        def end(task: asyncio.Task[None]) -> None:
+        def end(task: asyncio.Task[HandlerResult | None]) -> None:
             del self._tasks[execution]
-            if not task.cancelled():
-                task.exception()  # Only Ctrl-C, which the loop has already raised.
-            elif execution.result is None:  # The application has cancelled all tasks before this one's first step.
-                self.start(execution)
+            try:
+                result = task.result()
+            except BaseException as error:  # The application has cancelled the task, or Ctrl-C has hit it.
+                if not execution.has_begun:
+                    return self.start(execution)
+                result = HandlerResult("retry", error=error, _text="stopped (interrupted)")
+            execution.end(result)
 
         self._on_loop(begin)
 
