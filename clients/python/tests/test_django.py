@@ -216,6 +216,11 @@ def test_wrong_configuration(broker):
         call_command("vez_worker", "mails")
 
 
+def test_limits_of_processes_require_the_command_line():
+    with pytest.raises(CommandError, match="call_command"):
+        call_command("vez_worker", "--processes=2")
+
+
 def test_option_outside_of_options_is_rejected():
     with pytest.raises(ImproperlyConfigured, match="TENANT_ARGUMENT"):
         vez.django.Backend("default", {**BACKEND, "TENANT_ARGUMENT": "organization"})
@@ -397,6 +402,31 @@ def test_sentry_gets_one_event_for_a_failed_task(python):
         assert [each["tags"]["vez_tenant"] for each in events] == ["acme"]
         """
     python(program).finish()
+
+
+def test_worker_replaces_its_process(python, broker, queue):
+    program = """
+        import django
+        from django.conf import settings
+        from django.core.management import execute_from_command_line
+        from django.tasks import task
+
+        backend = {"BACKEND": "vez.django.Backend", "QUEUES": [queue]}
+        settings.configure(INSTALLED_APPS=["vez.django"], TASKS={"default": backend})
+        django.setup()
+
+        @task(queue_name=queue)
+        def report():
+            print("ran in", os.getpid())
+
+        if "VEZ_SUPERVISOR" in os.environ:
+            report.enqueue()
+        execute_from_command_line()
+        """
+    worker = python(program, "app.py", "vez_worker", "--concurrency=1", "--max-jobs=1")
+    wait_until(lambda: len({each for each in worker.output.splitlines() if each.startswith("ran in")}) >= 2)
+    worker.process.terminate()
+    assert "Traceback" not in worker.finish()
 
 
 def test_worker_reloads_and_stops_its_tasks_after_the_shutdown_timeout(python, queue, tmp_path):

@@ -95,6 +95,25 @@ def test_handler_may_use_a_forking_pool(python, broker, client, queue):
     assert (broker.depth(queue), broker.depth(queue + ".dlq")) == (0, 0)
 
 
+@pytest.mark.parametrize(("variables", "expected"), [({}, "0"), ({"GRPC_ENABLE_FORK_SUPPORT": "1"}, "1")])
+def test_disables_fork_handlers_of_grpc_unless_the_application_decides(python, monkeypatch, variables, expected):
+    monkeypatch.delenv("GRPC_ENABLE_FORK_SUPPORT", raising=False)
+    program = """
+        import grpc, subprocess
+        print("before", os.environ.get("GRPC_ENABLE_FORK_SUPPORT"))
+        client.consume(queue, print)
+        client.publish(queue + '.dlq', b'')
+        print("after", os.environ["GRPC_ENABLE_FORK_SUPPORT"])
+        if os.environ["GRPC_ENABLE_FORK_SUPPORT"] == "0":
+            for _ in range(20): subprocess.run("true", preexec_fn=os.getpid, check=True)
+        client.close()
+        """
+    output = python(program, GRPC_VERBOSITY="info", **variables).finish()
+    assert f"before {variables.get('GRPC_ENABLE_FORK_SUPPORT')}" in output
+    assert f"after {expected}" in output
+    assert "fork() handlers" not in output  # gRPC mentions them whenever they find another thread in a call.
+
+
 @pytest.mark.parametrize("options", [["--preload"], ["-k", "gevent"], ["--preload", "-k", "gevent"]], ids=" ".join)
 def test_gunicorn(python, broker, queue, options, tmp_path):
     # A worker that is still booting would miss the signal to stop.

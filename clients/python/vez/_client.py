@@ -62,9 +62,6 @@ _LOOKUP_PAUSE_SECONDS = 0.02
 # How often run() checks whether it should return.
 RUN_SECONDS = 0.1
 
-# A signal to a process group arrives twice within this time if the parent process also forwards it.
-_ECHO_SECONDS = 0.5
-
 
 class Client:
     """A client of a broker or cluster. Thread-safe: create one client and share it.
@@ -340,7 +337,7 @@ class Client:
 
         Args:
             queue: name of the queue. If it does not exist, the consumer logs a warning and waits for it.
-            handler: runs in a thread, and may block. If it returns futures of a thread or process pool, the job ends
+            handler: runs in a thread, and may block. If it returns futures of a thread pool, the job ends
                 with them. If it returns an exception or unfinished work, such as a coroutine, a generator or a running
                 thread, the attempt fails. If the message has ``keep``, any other value is stored as its result: at most
                 64 KiB of JSON. A result that cannot be stored makes the message a dead letter. To handle several
@@ -485,7 +482,7 @@ class Client:
                 signal.signal(number, before[number])
                 os.kill(os.getpid(), number)
             else:
-                is_repeated = number == signal.SIGINT and time.monotonic() - first_at > _ECHO_SECONDS
+                is_repeated = number == signal.SIGINT and time.monotonic() - first_at > _process.ECHO_SECONDS
                 self._stop(timeout=0 if is_repeated else None)
 
         for number in before:

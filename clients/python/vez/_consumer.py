@@ -13,7 +13,7 @@ from concurrent.futures import Future
 from contextlib import suppress
 from datetime import timedelta
 
-from . import _arguments, _errors, _liveness, _notices, _process, _runners
+from . import _arguments, _child, _errors, _liveness, _notices, _process, _runners
 from ._actions import Failure, Notice, OutcomeKind
 from ._attempt import NEVER, SECOND, Attempt, Now, StopReason
 from ._errors import VezError
@@ -111,6 +111,8 @@ class Shell:
 
     def launch(self) -> None:
         _liveness.watch(self.health)
+        if _child.current:
+            _child.current.add(self)
         _process.stop_consumers.add(self._stop_at_exit)
         _process.await_consumers.add(self.join)
         try:
@@ -169,12 +171,17 @@ class Shell:
         if self._stop_timeout is not None:
             timeout, self._stop_timeout = self._stop_timeout, None
             self._machine.shutdown(timeout, now)
+        if _child.current and _child.current.is_retiring and not self._machine.is_draining:
+            self.is_stopping = True
+            self._machine.shutdown(NEVER, now)
         return now
 
     def begin(self, attempt: Attempt) -> bool:
         with self._lock:
             if not (may_begin := self._machine.begin(attempt, self._now())):
                 self._news.notify_all()
+            elif _child.current:
+                _child.current.job_begins()
             return may_begin
 
     def limit(self, attempt: Attempt, timeout_ms: int, is_last_attempt: bool) -> None:
@@ -188,6 +195,8 @@ class Shell:
     def returned(self, attempt: Attempt, result: HandlerResult) -> None:
         settlement = result._settlement()
         size = settlement.ByteSize() + (_REQUEST_OVERHEAD_BYTES if result._done else 0)
+        if _child.current:
+            _child.current.job_ended(result.error)
         with self._lock:
             self._machine.returned(attempt, settlement, size, self._now())
             self._news.notify_all()
@@ -296,6 +305,8 @@ class Shell:
         self._runner.interrupt(attempt.shell)
 
     def abandon(self, attempt: Attempt) -> str:
+        if _child.current:
+            _child.current.job_abandoned()
         with suppress(RuntimeError):  # Without another thread, jobs cannot start, and the worker becomes unhealthy.
             self._runner.replace()
         execution: Execution = attempt.shell

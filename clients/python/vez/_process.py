@@ -14,6 +14,13 @@ from typing import Any, Callable, TypeVar
 
 _T = TypeVar("_T")
 
+# A signal to a process group arrives twice within this time if the parent process also forwards it.
+ECHO_SECONDS = 0.5
+
+# gRPC's fork handlers sometimes abort a child before it can execute its program, as with a preexec_fn. The client has
+# no use for them. gRPC reads this variable when the process creates its first channel, not when it is imported.
+GRPC_FORK_SUPPORT = "GRPC_ENABLE_FORK_SUPPORT"
+
 # What must be finished before the process ends, in this order, because handlers may publish.
 stop_consumers: set[Callable[[], None]] = set()
 await_consumers: set[Callable[[], None]] = set()
@@ -66,13 +73,15 @@ def prepare_grpc() -> None:
                 "gRPC does not support eventlet's green threads, so every call to Vez would hang. Use gevent or real "
                 "threads, or call eventlet.monkey_patch(thread=False)."
             )
+        # Only now, because a process that never connects may need the handlers for other libraries.
+        os.environ.setdefault(GRPC_FORK_SUPPORT, "0")
         if is_green():
             from grpc.experimental.gevent import init_gevent
 
             init_gevent()
         _owner, _was_green = os.getpid(), is_green()
         if multiprocessing.parent_process():  # Children of multiprocessing skip the functions of atexit.
-            multiprocessing.util.Finalize(None, _finish, exitpriority=0)
+            multiprocessing.util.Finalize(None, finish, exitpriority=0)
     elif is_green() != _was_green:
         raise RuntimeError(
             "gevent has patched this process after it had connected to Vez, so calls would hang. "
@@ -96,7 +105,7 @@ def complete(future: Future[_T], call: Callable[[], _T]) -> None:
 
 
 @atexit.register
-def _finish() -> None:
+def finish() -> None:
     if not is_forked():
         for steps in (stop_consumers, await_consumers, flush_publishers, report_failures):
             for step in steps.copy():

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import sys
 import time
 from argparse import ArgumentParser
 from functools import partial
@@ -13,7 +14,7 @@ from django.tasks import DEFAULT_TASK_BACKEND_ALIAS, task_backends
 from django.utils import autoreload
 from django.utils.module_loading import autodiscover_modules
 
-from vez import Client, Message, VezError
+from vez import Client, Message, VezError, _child, _supervisor
 from vez._process import in_thread
 from vez.django import Backend, TestBackend
 
@@ -27,7 +28,8 @@ class Command(BaseCommand):
 
     def add_arguments(self, parser: ArgumentParser) -> None:
         parser.add_argument("queues", nargs="*", metavar="QUEUE", help="default: all QUEUES of the backend")
-        parser.add_argument("--concurrency", type=int, default=10, help="threads per queue (default: 10)")
+        parser.add_argument("--concurrency", type=int, default=10, help="threads per queue and process (default: 10)")
+        _supervisor.add_arguments(parser)
         parser.add_argument("--backend", default=DEFAULT_TASK_BACKEND_ALIAS, help="an alias in the TASKS setting")
         parser.add_argument(
             "--shutdown-timeout",
@@ -37,7 +39,14 @@ class Command(BaseCommand):
         )
         parser.add_argument("--reload", action="store_true", help="restart when the code changes; for development")
 
+    def run_from_argv(self, argv: list[str]) -> None:
+        run = partial(super().run_from_argv, argv)
+        _child.run_if_child(lambda: run)
+        run()
+
     def execute(self, *args: Any, **options: Any) -> None:
+        if not _child.current:
+            self._supervise_if_possible(**options)
         if not options["reload"]:
             super().execute(*args, **options)
             return
@@ -46,6 +55,18 @@ class Command(BaseCommand):
         finally:
             if self._client:
                 self._client.close()
+
+    def _supervise_if_possible(self, processes: int, max_jobs: int, max_memory: int, reload: bool, **_: Any) -> None:
+        """Each child repeats the command line. Returns only if this process must run the tasks itself."""
+        if self._called_from_command_line and _supervisor.IS_SUPPORTED and not reload:
+            try:
+                sys.exit(_supervisor.supervise([sys.executable, *sys.orig_argv[1:]], processes, max_jobs, max_memory))
+            except ValueError as error:
+                raise CommandError(f"Vez: {error}") from None
+        if processes > 1 or max_jobs or max_memory:
+            raise CommandError(
+                "--processes, --max-jobs and --max-memory do not work with --reload, with call_command or on Windows"
+            )
 
     def handle(
         self, queues: list[str], concurrency: int, backend: str, shutdown_timeout: float | None, **_: Any
