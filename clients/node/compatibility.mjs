@@ -13,6 +13,7 @@ const OUTPUTS = [
   'Batch',
   'Broker',
   'Consumer',
+  'HandlerResult',
   'Job',
   'JobType',
   'OutboxRow',

@@ -224,7 +224,10 @@ export interface JobTypeOptions<Input = unknown, Output = Input> extends Omit<
    */
   schema?: Schema<Input, Output>;
 
-  /** At least 1. It can only lower the queue's setting, and does not apply to dead letters. */
+  /**
+   * At least 1. It can only lower the queue's setting, and does not apply to dead letters. With 1, a job does not start
+   * again even if its worker was lost.
+   */
   maxAttempts?: number;
 
   /** How long a handler may run before it gets the stop signal, at least 1. It can only lower the queue's setting. */
@@ -239,7 +242,7 @@ export interface JobType<Input = unknown, Output = Input> {
   /** Creates a message. If the payload is invalid, throws a TypeError whose `issues` are those of the schema. */
   readonly message: (payload: Input, options?: Omit<MessageOptions, 'type'>) => Message;
 
-  /** Creates a handler, which acts as a route with only this type. A job with an invalid payload becomes a dead letter. */
+  /** Creates a handler, which acts as a route with only this type. It declines a job with an invalid payload. */
   readonly handler: (work: (job: Job, payload: Output) => unknown) => Handler;
 }
 
@@ -254,8 +257,8 @@ export function jobType<Input = unknown, Output = Input>(
 
 /**
  * Returns a handler that passes each job to the handler of its type. One untyped handler may serve as the fallback.
- * Without a fallback, a job without a type fails, and a job of an unknown type is snoozed for 10 seconds at a time. Once
- * the route has seen that type for 15 minutes, such jobs fail too.
+ * Without a fallback, the worker declines other jobs (see `Decline`). A job of an unknown type is offered again until a
+ * worker has a handler for it, and never becomes a dead letter.
  *
  * Throws a TypeError for an empty route, two handlers of one type, or two fallbacks.
  */
@@ -377,7 +380,7 @@ export interface Job<T = unknown> {
   payload: Buffer;
   headers: Record<string, string>;
 
-  /** Decodes the payload. Throws `Permanent` if it is not JSON, because a retry cannot help. */
+  /** Decodes the payload. Throws `Decline` if it is not JSON. */
   json(): T;
 
   /** As the message was published. */
@@ -431,7 +434,8 @@ export interface Job<T = unknown> {
 
   /**
    * Is aborted when the handler should stop. A handler that gives up must throw, because returning still acks the
-   * message. If it ignores the signal for 5 seconds, the worker settles the message as if it had thrown.
+   * message. If it ignores the signal for 5 seconds, the worker settles the message as if it had thrown. Except after
+   * `lease_lost`, the handler is then abandoned: it may still run, but no longer counts towards the concurrency.
    */
   readonly stop: AbortSignal;
 
@@ -460,6 +464,25 @@ export type Handler<T = unknown> = (job: Job<T>) => unknown;
  */
 export type Middleware = (job: Job, next: () => Promise<unknown>) => unknown;
 
+/** How an attempt has ended, as the broker has decided. */
+export interface Outcome {
+  /**
+   * `retrying` means that the attempt has counted, and `postponed` that it has not, as after `Snooze` or `Decline`.
+   * `cancelled` includes jobs that were replaced or have expired. A `released` job was returned to the queue, as during a
+   * shutdown. `lost` means that the lease had ended, and `unknown` that the broker's answer is missing.
+   */
+  readonly kind: 'succeeded' | 'retrying' | 'postponed' | 'dead' | 'cancelled' | 'released' | 'lost' | 'unknown';
+
+  /**
+   * What the handler or a middleware has thrown; a `Permanent` if the broker has rejected the job's messages or result;
+   * a `TimeoutError` if the handler was abandoned; otherwise undefined.
+   */
+  readonly error: unknown;
+
+  /** Whether an error tracker should report it: a job's first unexpected failure, and its dead letter. */
+  readonly isError: boolean;
+}
+
 /**
  * The duration of a verdict: amounts with their units, the Date at which it ends, or the text of the HTTP header
  * `Retry-After`. Anything else, such as a bare number or a missing header, causes a TypeError, so that the job is
@@ -481,7 +504,7 @@ export class RetryAfter extends Error {
    * Returns the verdict for the value of the HTTP header `Retry-After`: seconds or a date. If the value is missing or
    * invalid, returns an ordinary error, so that the job is retried with a backoff.
    */
-  static fromHeader(header: string | null | undefined): Error;
+  static fromHeader(header: string | null | undefined, options?: { cause?: unknown }): Error;
 }
 
 /** A verdict: delivers the message again after a delay of at least a second. The attempt does not count. */
@@ -489,11 +512,20 @@ export class Snooze extends Error {
   constructor(delay: Duration, options?: { cause?: unknown });
 
   /** Like `RetryAfter.fromHeader`. */
-  static fromHeader(header: string | null | undefined): Error;
+  static fromHeader(header: string | null | undefined, options?: { cause?: unknown }): Error;
 }
 
 /** A verdict: makes the message a dead letter at once, with this text or error. */
 export class Permanent extends Error {
+  constructor(error?: unknown, options?: { cause?: unknown });
+}
+
+/**
+ * A verdict: this worker cannot run the job, but a newer release may. The attempt does not count. The broker offers the
+ * job again after a growing delay. After 200 declines, which take at least an hour, it becomes a dead letter with this
+ * text or error.
+ */
+export class Decline extends Error {
   constructor(error?: unknown, options?: { cause?: unknown });
 }
 
@@ -505,7 +537,7 @@ export class Pause extends Error {
   constructor(duration: Duration, limit?: string, options?: { cause?: unknown });
 
   /** Like `RetryAfter.fromHeader`. */
-  static fromHeader(header: string | null | undefined, limit?: string): Error;
+  static fromHeader(header: string | null | undefined, limit?: string, options?: { cause?: unknown }): Error;
 }
 
 /** A call that failed, or whose outcome is unknown. */
@@ -565,6 +597,13 @@ export interface ClientOptions {
   middleware?: readonly Middleware[];
 
   /**
+   * Is called once for each call of a handler, when the broker has answered, in the async context in which the handler
+   * was called. An error of the hook is only logged. It may be async, and holds no slot, but a consumer starts no jobs
+   * while more than 1,000 calls are pending. A consumer that stops waits for them for up to `timeoutMs`.
+   */
+  onOutcome?: (job: Job, outcome: Outcome) => unknown;
+
+  /**
    * Returns headers for all messages except schedules, such as a request ID. It runs in the caller's context.
    * Undefined values are omitted, and the message's own headers take precedence.
    */
@@ -578,7 +617,8 @@ export interface ClientOptions {
 export interface Consumer {
   /**
    * Resolves when the consumer has stopped. Rejects with a VezError if the broker has rejected the subscription, for
-   * example because the API key was revoked. The client also logs that.
+   * example because the API key was revoked. Its reason is `HANDLERS_HUNG` if the consumer has stopped because it has as
+   * many abandoned handlers as slots, and at least four. The client also logs both.
    */
   readonly ended: Promise<void>;
 
@@ -733,14 +773,26 @@ export class Client {
    *
    * `concurrency` is the number of handlers that run in parallel, 1 to 10,000, by default 1. While jobs are short, the
    * consumer also prefetches about 10 ms of work.
+   *
+   * Each job starts with its own copy of the async context of this call. Throws if the environment variable
+   * `VEZ_HEARTBEAT_FILE` names a file that cannot be written.
    */
   consume<T>(queue: string, handler: Handler<T>, options?: { concurrency?: number }): Consumer;
 
   /**
+   * A liveness check: throws a VezError if this process should be restarted, but never because the broker is down. The
+   * reason is `HANDLERS_HUNG` if a consumer has too many abandoned handlers, `WORKER_STALLED` if it has been blocked for
+   * 30 seconds, or the broker's reason if that has rejected it. While all consumers of the process are healthy, the client
+   * also touches the file in `VEZ_HEARTBEAT_FILE` every second.
+   */
+  health(): void;
+
+  /**
    * Waits for SIGTERM or Ctrl-C, then finishes the running jobs and closes the client. Also ends if the client is
-   * closed, or its last consumer has stopped. Rejects with a VezError if the broker has rejected a consumer.
+   * closed, or its last consumer has stopped. Rejects with a VezError if a consumer has failed; see `Consumer.ended`.
    *
-   * If a handler has ignored its stop signal after SIGTERM or Ctrl-C, and the process still runs 5 seconds later, it exits with status 1.
+   * After `HANDLERS_HUNG`, it also sets `process.exitCode` to 1, and ends the process if that still runs 5 seconds later.
+   * It ends the process in the same way if abandoned handlers keep it alive after SIGTERM or Ctrl-C.
    */
   run(): Promise<void>;
 

@@ -19,7 +19,7 @@ export interface JobState {
 }
 
 /** How a handler ended. */
-export interface Outcome {
+export interface HandlerResult {
   /** `ack` if the handler has returned, `retry` after an ordinary error, and otherwise the verdict that it has thrown. */
   verdict: 'ack' | 'retry' | 'retry_after' | 'snooze' | 'permanent' | 'pause';
 
@@ -51,8 +51,11 @@ export interface Outcome {
 /** Returns the job that a handler would get for a message. Invalid arguments cause a TypeError. */
 export function createJob<T>(message: Message, state?: JobState): Job<T>;
 
-/** Calls a handler with `createJob(message, state)`, without a broker. A job type's attempts apply, but not its timeout. */
-export function run<T>(handler: Handler<T>, message: Message, state?: JobState): Promise<Outcome>;
+/**
+ * Calls a handler with `createJob(message, state)`, without a broker. A job type's attempts apply, but not its timeout.
+ * Rejects if the job is declined, for example because of its type or payload; the error's `cause` is the `Decline`.
+ */
+export function run<T>(handler: Handler<T>, message: Message, state?: JobState): Promise<HandlerResult>;
 
 /** An empty broker on free ports of this machine. It ends with the process at the latest. */
 export interface Broker {
@@ -68,7 +71,7 @@ export interface Broker {
   /**
    * Processes the jobs of a queue one after the other until none can start now, and resolves to their number. It does
    * not wait for delays, retries, rates or pauses. Rejects if the queue does not exist, or is not drained after a minute.
-   * Also rejects if an assertion in the handler has failed. Any other error only fails its job.
+   * Also rejects if a job is declined, or an assertion in the handler fails. Any other error only fails its job.
    */
   drain<T>(queue: string, handler: Handler<T>): Promise<number>;
 

@@ -1,64 +1,118 @@
+// What the worker state machine knows about one job. Times without a unit are microseconds of the monotonic clock.
+// `now` is `{ micros, wallMs }`. Unlike the monotonic clock, the wall clock advances while the machine is suspended.
 'use strict';
 
-/** The key under which a job has its Attempt. Copies of the job keep it, so a wrapped typed handler still finds it. */
-const ATTEMPT = Symbol.for('vez-client.attempt');
+const MILLISECOND = 1_000;
+const SECOND = 1_000_000;
 
-const PERMANENT = { verdict: 'permanent' };
+// Maximum time between extensions. When a connection breaks, the broker ends its leases after 10 seconds, but it may
+// notice this long after the client has extended them over a new connection.
+const EXTEND_MS = 5_000;
 
-/** The limits of one delivery: those of the queue, until a typed handler lowers them. */
+// The range of a queue's visibility timeout.
+const VISIBILITY_MS_MIN = 1_000;
+const VISIBILITY_MS_MAX = 43_200_000;
+
+const State = Object.freeze({
+  PREFETCHED: 0, // Waits for a slot.
+  STARTING: 1, // Has a slot, and waits for the shell to call its handler.
+  CONFIRMING: 2, // Has a slot, and waits for an extension to confirm its lease.
+  RUNNING: 3,
+  STOPPING: 4, // Its handler has the stop signal.
+  SETTLING: 5, // Waits for the broker's answer.
+  ENDED: 6,
+});
+
+/** A message from its delivery until the broker has answered its settlement. Only the state machine changes it. */
 class Attempt {
-  #delivery;
-  #warn;
-  #timeoutMs;
-  #remaining = Infinity;
+  execution; // The shell's own data about the job.
+  state = State.PREFETCHED;
+  arrivalTick = 0;
+  startedAt = 0; // When it was handed to the shell, and then when its handler was called.
+  hasBegun = false; // Whether its handler has been called.
+  timeoutAt = Infinity;
+  isLastOfType = false; // The broker does not know this, so a failure must be made permanent.
+  stopReason; // The first one, except that any other replaces lease_lost.
+  graceEndsAt = Infinity;
+  isAbandoned = false; // Whether it was settled while its handler still ran.
+  isExtensionQueued = false;
+  progressAt = 0; // When the next report of its progress may be sent.
+  ack; // A vez.v1.Done. A release has neither an ack nor a nack.
+  nack; // A vez.v1.Nack, with the field of its oneof inside `verdict`.
+  size = 0; // An upper bound for the encoded settlement, in bytes.
+  timesSent = 0; // Of the settlement.
+  rejection = ''; // Why its ack was turned into a nack.
+  hasOutcome = false;
 
-  constructor(delivery, warn) {
-    this.#delivery = delivery;
-    this.#warn = warn;
-    this.#timeoutMs = delivery.timeoutMs || Infinity;
+  constructor(delivery, now) {
+    this.id = delivery.message.id;
+    this.lease(delivery, now);
   }
 
-  get timeoutMs() {
-    return this.#timeoutMs;
-  }
-
-  /** How many attempts the job type still allows, including this one. */
-  get remaining() {
-    return this.#remaining;
-  }
-
-  warn(text) {
-    this.#warn(text);
-  }
-
-  /** Applies the limits of a job type. Warns once about each limit that exceeds the queue's. */
-  restrict(type) {
-    const { headers, metadata } = this.#delivery.message;
-    if (this.#applies(type, 'timeoutMs')) {
-      this.#timeoutMs = type.timeoutMs;
+  /** Continues under the lease of a delivery. docs/reference/clients.md has the rule for late deliveries. */
+  lease(delivery, now) {
+    if (!this.hasBegun) {
+      this.delivery = delivery;
+      this.progress = this.sentProgress = delivery.progress;
     }
-    const isDeadLetter = headers['vez-attempts'] !== undefined;
-    if (!isDeadLetter && this.#applies(type, 'maxAttempts')) {
-      this.#remaining = type.maxAttempts - metadata.attempts;
+    this.leaseId = delivery.leaseId;
+    this.isLost = false;
+    const statedMs = delivery.visibilityTimeoutMs || delivery.leaseMs;
+    const visibilityMs = (this.visibilityMs = Math.min(Math.max(statedMs, VISIBILITY_MS_MIN), VISIBILITY_MS_MAX));
+    const claimedMs = delivery.clientDeadlineMs - now.wallMs;
+    const leftMs = claimedMs >= 0 && claimedMs <= visibilityMs ? Math.min(claimedMs, delivery.leaseMs) : 0;
+    // If the connection breaks, the broker takes an unstarted message back before its deadline.
+    this.startByMs = now.wallMs + leftMs - (visibilityMs - this.#extendMs);
+    const leasedAt = now.micros - Math.min(visibilityMs - leftMs, Math.floor(visibilityMs / 2)) * MILLISECOND;
+    this.confirmed(leasedAt);
+    this.extended(leasedAt);
+  }
+
+  get #extendMs() {
+    return Math.min(Math.floor(this.visibilityMs / 2), EXTEND_MS); // The other half of the lease is for delays.
+  }
+
+  confirmed(at) {
+    this.expiresAt = at + this.visibilityMs * MILLISECOND;
+  }
+
+  extended(at) {
+    this.extendAt = at + this.#extendMs * MILLISECOND;
+  }
+
+  /** Whether the lease is known to be valid. The upper bound detects a clock that was set back. */
+  mayStart(now) {
+    const leftMs = this.startByMs - now.wallMs;
+    return leftMs > 0 && leftMs <= this.visibilityMs;
+  }
+
+  limitTime(timeoutMs) {
+    if (timeoutMs > 0) {
+      this.timeoutAt = Math.min(this.timeoutAt, this.startedAt + timeoutMs * MILLISECOND);
     }
   }
 
-  #applies(type, setting) {
-    const allowed = this.#delivery[setting] || Infinity;
-    if (type[setting] > allowed && !type.warned.has(setting)) {
-      type.warned.add(setting);
-      this.warn(
-        `job type ${type.name} cannot raise ${setting} from ${allowed} to ${type[setting]}. Raise the queue's setting`,
-      );
-    }
-    return type[setting] !== undefined && type[setting] <= allowed;
+  get hasSlot() {
+    return this.state > State.PREFETCHED && this.state < State.SETTLING;
   }
 
-  /** Returns the verdict for a failure: the handler's, unless the failure uses up the job type's last attempt. */
-  verdict(thrown) {
-    const isCounted = thrown?.verdict !== 'snooze' && !thrown?.limit;
-    return isCounted && this.#remaining <= 1 ? PERMANENT : thrown;
+  get hasNewProgress() {
+    return this.delivery.keepsResult && !this.progress.equals(this.sentProgress) && !this.isLost;
+  }
+
+  /** Whether it matters that the broker knows exactly if this job was running when its worker was lost. */
+  get mustReportStart() {
+    const { lastAttempt, losses, message } = this.delivery;
+    return lastAttempt || losses > 0 || message.metadata.attempts > 0;
+  }
+
+  /** Whether its ack publishes messages or stores a result. */
+  get hasEffects() {
+    return this.ack?.publish?.length > 0 || this.ack?.result?.length > 0;
   }
 }
 
-module.exports = { ATTEMPT, Attempt, PERMANENT };
+/** Whether a failure with the `verdict` of a nack counts as an attempt. */
+const usesAttempt = (verdict) => !(verdict?.snooze || verdict?.decline || verdict?.pause?.limit);
+
+module.exports = { Attempt, MILLISECOND, SECOND, State, usesAttempt };

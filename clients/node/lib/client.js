@@ -6,14 +6,15 @@ const { setTimeout: sleep } = require('node:timers/promises');
 const { version } = require('../package.json');
 const { adminOf } = require('./admin.js');
 const { runBatch } = require('./batch.js');
-const { Consumer, handle, unlessCalledByJob } = require('./consumer.js');
+const { Consumer, NO_PREFETCH } = require('./consumer.js');
 const { invalidResponse, isTransient, warnerOf } = require('./errors.js');
+const { handle, unlessCalledByJob } = require('./execution.js');
+const heartbeat = require('./heartbeat.js');
 const { fromJson } = require('./job.js');
 const { foreignTypes } = require('./job-router.js');
 const { addHeaders, encode, encodeFollowUp, messageOf, outboxRow } = require('./message.js');
 const { checkMiddleware, withMiddleware } = require('./middleware.js');
 const { Nodes } = require('./nodes.js');
-const { NO_PREFETCH } = require('./prefetch.js');
 const { Publisher } = require('./publisher.js');
 const settingsOf = require('./settings.js');
 const { traceSend } = require('./telemetry.js');
@@ -24,7 +25,7 @@ const TIMER_MS_MAX = 2 ** 31 - 1;
 
 const CONCURRENCY_MAX = 10_000;
 
-// How long the program may clean up after a signal while handlers ignore their stop signal.
+// How long the program may clean up after `run` while abandoned handlers keep the process alive.
 const EXIT_MS = 5_000;
 
 const SIGNALS = ['SIGTERM', 'SIGINT'];
@@ -126,6 +127,7 @@ class Client {
   #publisher;
   #admin;
   #middleware;
+  #onOutcome;
   #headers;
   #timeoutMs;
   #shutdownTimeoutMs;
@@ -133,8 +135,8 @@ class Client {
   #worker;
   #hasConsumed = false;
   #consumers = new Set();
-  #failure; // Why the broker has rejected a consumer.
-  #hasStrayHandlers = false;
+  #failure; // Why a consumer has ended by itself.
+  #hasAbandonedHandlers = false;
   #endRun = () => {};
   #running;
   #closed;
@@ -150,6 +152,7 @@ class Client {
       idempotent: true,
       logger: console,
       middleware: [],
+      onOutcome: undefined,
       headers: undefined,
       workerName: `${hostname().slice(0, 100)}:${process.pid}`,
     });
@@ -159,6 +162,10 @@ class Client {
     }
     this.#headers = headers;
     this.#middleware = checkMiddleware(given.middleware);
+    if (given.onOutcome !== undefined && typeof given.onOutcome !== 'function') {
+      validate.fail('onOutcome', 'a function that takes (job, outcome)', given.onOutcome);
+    }
+    this.#onOutcome = given.onOutcome;
     validate.boolean('idempotent', idempotent);
     if (typeof logger?.warn !== 'function') {
       validate.fail('logger', 'an object with a warn method', logger);
@@ -304,11 +311,13 @@ class Client {
       );
     }
     const run = withMiddleware(this.#middleware, (job, effects) => handle(handler, job, effects));
-    const worker = { ...this.#worker, concurrency };
-    const consumer = new Consumer(this.#nodes, queue, run, worker, {
+    heartbeat.watch(this);
+    const consumer = new Consumer(this.#nodes, queue, run, {
+      worker: { ...this.#worker, concurrency },
       timeoutMs: this.#timeoutMs,
       shutdownTimeoutMs: this.#shutdownTimeoutMs,
-      prefetches: !options[NO_PREFETCH],
+      prefetch: options[NO_PREFETCH] ? 0 : undefined,
+      onOutcome: this.#onOutcome,
       headers: this.#headers,
       warn: this.#warn,
     });
@@ -330,11 +339,21 @@ class Client {
     } catch (error) {
       this.#failure ??= error;
     }
-    this.#hasStrayHandlers ||= consumer.hasStrayHandlers;
+    this.#hasAbandonedHandlers ||= consumer.hasAbandonedHandlers;
     this.#consumers.delete(consumer);
     if (this.#failure || this.#consumers.size === 0) {
       this.#endRun();
     }
+    if (!this.#failure && this.#consumers.size === 0) {
+      heartbeat.forget(this);
+    }
+  }
+
+  health() {
+    if (this.#failure) {
+      throw this.#failure;
+    }
+    this.#consumers.forEach((consumer) => consumer.checkHealth());
   }
 
   async run(...rest) {
@@ -346,14 +365,12 @@ class Client {
     if (!this.#hasConsumed && !this.#closed) {
       this.#warn('run() was called before consume(), so this worker has no queue to consume yet');
     }
-    let signal;
     let signalledAt;
     const onSignal = (name) => {
-      signal ??= name;
       signalledAt ??= performance.now();
       this.#endRun();
       if (name === 'SIGINT' && performance.now() - signalledAt > ECHO_MS) {
-        this.#consumers.forEach((consumer) => consumer.abandon());
+        this.#consumers.forEach((consumer) => consumer.logExit());
         process.exit(130);
       }
     };
@@ -366,9 +383,13 @@ class Client {
     });
     await this.close();
     SIGNALS.forEach((each) => process.off(each, onSignal));
-    if (signal && this.#hasStrayHandlers) {
+    const isHung = this.#failure?.reason === 'HANDLERS_HUNG';
+    if (isHung) {
+      process.exitCode ||= 1; // Also if the program only logs the error, or its supervisor might not restart it.
+    }
+    if (isHung || (signalledAt !== undefined && this.#hasAbandonedHandlers)) {
       setTimeout(() => {
-        this.#warn(`Exiting after ${signal} because handlers ignored the stop signal`);
+        this.#warn('Exiting because handlers ignored the stop signal');
         process.exit(1);
       }, EXIT_MS).unref();
     }
@@ -386,6 +407,7 @@ class Client {
 
   async #close() {
     await Promise.allSettled([...this.#consumers].map((consumer) => consumer.shutDown()));
+    heartbeat.forget(this);
     // Only now, because handlers may publish.
     await this.#publisher.close();
     this.#nodes.close();

@@ -6,20 +6,23 @@ const { root } = require('./protocol.js');
 
 const OUTCOME_UNKNOWN = 'OUTCOME_UNKNOWN';
 
-// Reasons for which a retry may succeed. The broker has certainly not executed the request.
-const RETRYABLE = new Set(['NOT_LEADER', 'DRAINING', 'WRONG_GROUP', 'LIMIT_REACHED']);
+// Of one error, in its text.
+const CAUSES_MAX = 8;
 
 class VezError extends Error {
-  constructor(code, message, reason = '', retryAfterMs = undefined) {
+  #isRetryable;
+
+  constructor(code, message, reason = '', retryAfterMs = undefined, isRetryable = false) {
     super(message);
     this.name = 'VezError';
     this.code = code;
     this.reason = reason;
     this.retryAfterMs = retryAfterMs;
+    this.#isRetryable = isRetryable;
   }
 
   get isRetryable() {
-    return RETRYABLE.has(this.reason) || (this.code === 'UNAVAILABLE' && this.reason === '');
+    return this.#isRetryable || (this.code === 'UNAVAILABLE' && this.reason === '');
   }
 }
 
@@ -33,18 +36,18 @@ const invalidResponse = (what) =>
   new VezError('INTERNAL', `the broker sent an invalid response (${what}). Check its version`);
 
 /** Converts the failure of one message. */
-const ofFailure = ({ code, message, reason, retryAfterMs }) =>
-  new VezError(grpc.status[code] ?? 'UNKNOWN', message, reason, retryAfterMs || undefined);
+const ofFailure = ({ code, message, reason, retryAfterMs, retryable }) =>
+  new VezError(grpc.status[code] ?? 'UNKNOWN', message, reason, retryAfterMs || undefined, retryable);
 
 /** Converts the status with which a call has ended. */
 const ofStatus = ({ code, details, metadata }) => {
-  let reason;
+  let info;
   let retryAfterMs;
   const read = (type, bytes) => root.lookupType(`vez.client.${type}`).decode(bytes);
   try {
     for (const detail of metadata.get('grpc-status-details-bin').flatMap((value) => read('Status', value).details)) {
       if (detail.type_url.endsWith('/google.rpc.ErrorInfo')) {
-        reason = read('ErrorInfo', detail.value).reason;
+        info = read('ErrorInfo', detail.value);
       } else if (detail.type_url.endsWith('/google.rpc.RetryInfo')) {
         const { seconds, nanos } = read('RetryInfo', detail.value).retryDelay;
         retryAfterMs = Math.max(0, Number(seconds) * 1_000 + nanos / 1e6) || undefined;
@@ -59,17 +62,38 @@ const ofStatus = ({ code, details, metadata }) => {
   if (code === grpc.status.OK) {
     return new VezError('UNAVAILABLE', 'the node closed the stream');
   }
-  // gRPC appends this label even if it has no note.
-  return new VezError(grpc.status[code], details.replace(/ Resolution note: $/, ''), reason, retryAfterMs);
+  const text = details.replace(/ Resolution note: $/, ''); // gRPC appends this label even if it has no note.
+  return new VezError(grpc.status[code], text, info?.reason, retryAfterMs, info?.metadata.retryable === 'true');
+};
+
+const isError = (value) => value instanceof Error || types.isNativeError(value);
+
+/** Returns the text of a thrown value, followed by its causes and by the members of an AggregateError. */
+const withCauses = (thrown, charsMax) => {
+  const values = new Set([thrown]);
+  const texts = [];
+  for (const value of values) {
+    const text = typeof value === 'string' || isError(value) ? String(value) : inspect(value);
+    // `new Permanent(error)` already quotes its cause.
+    if (!texts.at(-1)?.endsWith(`: ${text}`)) {
+      texts.push(text);
+    }
+    const members = value?.name === 'AggregateError' && Array.isArray(value.errors) ? value.errors : [];
+    for (const cause of isError(value) ? [...members.slice(0, CAUSES_MAX), value.cause] : []) {
+      if (cause !== undefined && cause !== null && values.size <= CAUSES_MAX) {
+        values.add(cause);
+      }
+    }
+  }
+  const share = charsMax / Math.min(texts.length, 4); // A long text must not hide its cause.
+  return texts.map((text, index) => text.slice(0, index < texts.length - 1 ? share : charsMax)).join('; caused by ');
 };
 
 /** Describes any value that can be thrown, as valid Unicode of at most `charsMax` characters. Never throws. */
 const describe = (thrown, charsMax, withStack = false) => {
   try {
-    const isText =
-      typeof thrown === 'string' || (!withStack && (thrown instanceof Error || types.isNativeError(thrown)));
-    // Buffer replaces unpaired surrogates, including one that slice has left.
-    return Buffer.from((isText ? String(thrown) : inspect(thrown)).slice(0, charsMax)).toString();
+    const text = withStack && typeof thrown !== 'string' ? inspect(thrown) : withCauses(thrown, charsMax);
+    return Buffer.from(text.slice(0, charsMax)).toString(); // Buffer replaces unpaired surrogates.
   } catch {
     return 'an error that cannot be converted to text';
   }
@@ -87,9 +111,11 @@ const warnerOf = (logger) => (text, failure) => {
     } else if (logger.child) {
       // pino and winston disagree on the position of fields, but both have child loggers.
       logger.child({ ...failure.fields, err: failure.thrown })[level](`vez: ${text}`);
+    } else if (logger === console) {
+      // The console treats the text as a format string, and would spread the fields over several lines.
+      console[level](`vez: ${text.replaceAll('%', '%%')}`, inspect(failure.fields, { breakLength: Infinity }));
     } else {
-      // The console treats the text as a format string.
-      logger[level](`vez: ${logger === console ? text.replaceAll('%', '%%') : text}`, failure.fields);
+      logger[level](`vez: ${text}`, failure.fields);
     }
   } catch {
     console.warn(`vez: ${text}`);

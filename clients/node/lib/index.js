@@ -3,9 +3,9 @@
 
 const { Client } = require('./client.js');
 const { VezError } = require('./errors.js');
-const { Pause, Permanent, RetryAfter, Snooze } = require('./job.js');
 const { route } = require('./job-router.js');
 const { jobType } = require('./job-type.js');
 const { Message } = require('./message.js');
+const { Decline, Pause, Permanent, RetryAfter, Snooze } = require('./verdicts.js');
 
-module.exports = { Client, Message, Pause, Permanent, RetryAfter, Snooze, VezError, jobType, route };
+module.exports = { Client, Decline, Message, Pause, Permanent, RetryAfter, Snooze, VezError, jobType, route };

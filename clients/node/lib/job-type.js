@@ -1,11 +1,11 @@
 // Job types, which build messages and handlers with a checked payload.
 'use strict';
 
-const { ATTEMPT } = require('./attempt.js');
-const { Permanent } = require('./job.js');
 const { dispatcher } = require('./job-router.js');
 const { INHERITED, Message, OPTIONS, checkOptions, labelAsJson } = require('./message.js');
+const { LIMITS } = require('./type-limits.js');
 const validate = require('./validate.js');
+const { Decline } = require('./verdicts.js');
 
 const ISSUES_SHOWN = 5;
 
@@ -116,13 +116,8 @@ const jobType = (name, definition, ...rest) => {
     validate.noMore('handler((job, payload) => ...)', extra);
     validate.handler(work, ['job', 'payload']);
     const typed = (job) => {
-      const attempt = job[ATTEMPT];
-      attempt.restrict(limits);
-      if (attempt.remaining <= 0) {
-        throw new Permanent(`the job has used all ${maxAttempts} attempts of its type`);
-      }
-      job.isLastAttempt ||= attempt.remaining === 1;
-      const payload = schema ? parse(name, schema, job.json(), Permanent) : job.json();
+      job.isLastAttempt = job[LIMITS].restrict(limits) || job.isLastAttempt;
+      const payload = schema ? parse(name, schema, job.json(), Decline) : job.json();
       if (work.length === 1 && validate.isObject(payload)) {
         guardPayloadFields(job, payload);
       }

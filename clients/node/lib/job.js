@@ -1,12 +1,12 @@
-// The job that a handler receives, and the verdicts it can throw.
+// The job that a handler receives.
 'use strict';
 
-const { types } = require('node:util');
-const { ATTEMPT, PERMANENT } = require('./attempt.js');
 const { awaitResult } = require('./handler-result.js');
 const { addHeaders, encode, encodeFollowUp, messageOf, within } = require('./message.js');
 const { inject } = require('./telemetry.js');
+const { LIMITS } = require('./type-limits.js');
 const validate = require('./validate.js');
+const { Decline, Permanent } = require('./verdicts.js');
 
 const { show } = validate;
 
@@ -15,101 +15,7 @@ const MESSAGES_MAX = 1_024;
 const PROGRESS_BYTES_MAX = 1_024;
 const RESULT_BYTES_MAX = 65_536;
 
-// Unlike instanceof, this also recognizes a verdict from another copy of the package.
-const VERDICT = Symbol.for('vez-client.verdict');
-
 const UTF8 = new TextDecoder('utf-8', { fatal: true });
-
-const UNIT_MS = { days: 86_400_000, hours: 3_600_000, minutes: 60_000, seconds: 1_000, milliseconds: 1 };
-
-// The three date formats of RFC 9110. Date would accept almost any text.
-const HTTP_DATE = /^[a-z]+(, \d\d?[ -][a-z]{3}[ -]\d{2,4} [\d:]{8} GMT| [a-z]{3} [ \d]\d [\d:]{8} \d{4})$/i;
-
-/** Returns the milliseconds of the HTTP header Retry-After. A number with more than 8 digits is a Unix timestamp. */
-const parseHeader = (header) => {
-  const text = header.trim();
-  const date = HTTP_DATE.test(text) ? Date.parse(text.replace(/( GMT)?$/, ' GMT')) : NaN;
-  const ms = /^\d{1,8}(\.\d+)?$/.test(text) ? Math.round(text * 1_000) : date - Date.now();
-  if (Number.isNaN(ms)) {
-    throw new TypeError(`The Retry-After header must be a number of seconds or an HTTP date, not ${show(header)}`);
-  }
-  return ms;
-};
-
-const sumUnits = (name, value) => {
-  if (!validate.isObject(value) || Object.keys(value).length === 0) {
-    throw new TypeError(
-      `${name} takes a duration with a unit, such as { seconds: 60 }, a Date, or the text of a Retry-After header, ` +
-        `not ${show(value)}`,
-    );
-  }
-  validate.options(`the duration of ${name}`, value, UNIT_MS);
-  const msOf = (unit) => (Number.isFinite(value[unit]) ? value[unit] * UNIT_MS[unit] : NaN);
-  return Object.keys(value).reduce((sum, unit) => sum + msOf(unit), 0);
-};
-
-/** An invalid duration throws, so the job fails like after any other error, with a text that names the mistake. */
-const durationOf = (name, value) => {
-  const isHeader = typeof value === 'string';
-  const ms = isHeader ? parseHeader(value) : types.isDate(value) ? value - Date.now() : sumUnits(name, value);
-  if (!Number.isFinite(ms)) {
-    throw new TypeError(`The duration of ${name} must be finite, not ${show(value)}`);
-  }
-  return { durationMs: Math.max(0, Math.ceil(ms)), ...(isHeader && { isMinimum: true }) };
-};
-
-class TimedVerdict extends Error {
-  static fromHeader(header, ...rest) {
-    try {
-      return new this(String(header), ...rest);
-    } catch (invalid) {
-      return invalid;
-    }
-  }
-}
-
-class RetryAfter extends TimedVerdict {
-  name = 'RetryAfter';
-
-  constructor(delay, options) {
-    const duration = durationOf('RetryAfter', delay);
-    super(`retry after ${duration.durationMs} ms`, options);
-    this[VERDICT] = { verdict: 'retry_after', ...duration };
-  }
-}
-
-class Snooze extends TimedVerdict {
-  name = 'Snooze';
-
-  constructor(delay, options) {
-    const { durationMs } = durationOf('Snooze', delay);
-    super(`snooze for ${durationMs} ms`, options);
-    this[VERDICT] = { verdict: 'snooze', durationMs };
-  }
-}
-
-class Permanent extends Error {
-  name = 'Permanent';
-
-  constructor(error = 'permanent failure', options) {
-    super(String(error), options ?? (typeof error === 'string' ? undefined : { cause: error }));
-    this[VERDICT] = PERMANENT;
-  }
-}
-
-class Pause extends TimedVerdict {
-  name = 'Pause';
-
-  constructor(time, limit = '', options = undefined) {
-    const duration = durationOf('Pause', time);
-    const named = limit === '' ? {} : { limit: validate.identifier('the limit of Pause', limit, 1_024) };
-    super(`pause ${limit || 'the tenant'} for ${duration.durationMs} ms`, options);
-    this[VERDICT] = { verdict: 'pause', ...duration, ...named };
-  }
-}
-
-/** Returns `{ verdict, durationMs, isMinimum, limit }` for a verdict, and undefined for any other thrown value. */
-const verdictOf = (thrown) => (types.isNativeError(thrown) ? thrown[VERDICT] : undefined);
 
 /** The reason of a job's stop signal. */
 class Stopped extends Error {
@@ -135,12 +41,14 @@ class Effects {
   publish = []; // vez.v1.PublishRequest
   filling = new Set(); // The promises of `job.batch` that are pending.
   hasEnded = false;
+  context; // An AsyncResource with the async context of the innermost middleware or handler that was called.
   #count = 0;
   #headers;
 
-  constructor({ progress, keepsResult, batch }, headers) {
+  constructor({ progress, keepsResult, batch }, headers, onProgress) {
     this.#headers = headers;
     this.progress = progress;
+    this.onProgress = onProgress;
     this.keepsResult = keepsResult;
     this.batch = batch ?? undefined; // The batch that the job belongs to.
   }
@@ -218,7 +126,7 @@ const ACCESSORS = {
 
 /** What a handler receives. The constructor adds every field, because `Object.assign` would make V8 use a hash table. */
 class Job {
-  constructor(delivery, attempt, state, { json, batch, setProgress, checkStop }) {
+  constructor(delivery, limits, state, { json, batch, setProgress, checkStop }) {
     const { id, type, tenant, headers, payload, metadata, timestamps } = delivery.message;
     this.id = id;
     this.queue = metadata.queue;
@@ -239,7 +147,7 @@ class Job {
     this.batch = batch;
     this.setProgress = setProgress;
     this.checkStop = checkStop;
-    this[ATTEMPT] = attempt;
+    this[LIMITS] = limits;
     Object.defineProperty(this, STATE, { value: state });
     Object.defineProperty(this, 'progress', ACCESSORS.progress);
     Object.defineProperty(this, 'stop', ACCESSORS.stop);
@@ -265,7 +173,7 @@ class Job {
 }
 
 /** Returns the job of a vez.v1.Delivery. Its methods also work if the handler destructures it. */
-const jobOf = (delivery, controller, effects, attempt) => {
+const jobOf = (delivery, controller, effects, limits) => {
   const { payload, metadata } = delivery.message;
   const tenant = delivery.message.tenant || metadata.tenant;
   const add = (queue, message, batch) => effects.add(queue, within(tenant, message, batch));
@@ -314,12 +222,12 @@ const jobOf = (delivery, controller, effects, attempt) => {
     }
   };
 
-  const job = new Job(delivery, attempt, state, {
+  const job = new Job(delivery, limits, state, {
     json() {
       try {
         return JSON.parse(UTF8.decode(payload));
       } catch {
-        throw new Permanent('invalid payload: cannot decode the payload as JSON'); // The parser's error quotes it.
+        throw new Decline('invalid payload: cannot decode the payload as JSON'); // The parser's error quotes it.
       }
     },
     batch(message, fill, options, ...rest) {
@@ -334,10 +242,11 @@ const jobOf = (delivery, controller, effects, attempt) => {
     },
     setProgress(value) {
       effects.progress = validate.json('progress', value, PROGRESS_BYTES_MAX);
+      effects.onProgress?.(effects.progress);
     },
     checkStop: () => controller.signal.throwIfAborted(),
   });
   return job;
 };
 
-module.exports = { Effects, Pause, Permanent, RetryAfter, Snooze, Stopped, fromJson, jobOf, verdictOf };
+module.exports = { Effects, Stopped, fromJson, jobOf };

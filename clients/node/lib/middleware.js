@@ -1,6 +1,7 @@
 // Runs middleware around a handler. Middleware can turn a success into a failure, but never the reverse.
 'use strict';
 
+const { AsyncResource } = require('node:async_hooks');
 const { awaitResult } = require('./handler-result.js');
 const validate = require('./validate.js');
 
@@ -11,27 +12,28 @@ const checkMiddleware = (middleware) =>
     : validate.fail('middleware', 'an array of functions that take (job, next)', middleware);
 
 const around = (inner, middleware) => async (job, effects) => {
-  let outcome;
+  let handled;
   let hasReturned = false;
   const next = () => {
-    if (outcome || hasReturned) {
+    if (handled || hasReturned) {
       throw new Error('A middleware can call next() only once, and only before it returns');
     }
-    outcome = inner(job, effects);
-    const result = outcome.then((handled) => handled.result);
+    handled = inner(job, effects);
+    const result = handled.then((each) => each.result);
     result.catch(() => {}); // The middleware may not await it.
     return result;
   };
+  effects.context = new AsyncResource('VezJob');
   try {
     await awaitResult(middleware(job, next));
   } finally {
     hasReturned = true;
-    await outcome?.catch(() => {});
+    await handled?.catch(() => {});
   }
-  if (!outcome) {
+  if (!handled) {
     throw new Error('A middleware returned without calling next(). To postpone or reject a job, throw a verdict');
   }
-  return outcome;
+  return handled;
 };
 
 /** Wraps `run(job, effects)`, which resolves to `{ result, done }`. The first middleware is the outermost. */

@@ -43,11 +43,11 @@ const attributesOf = (operation, queue, type) => {
 };
 
 /** Records any thrown value in a span, and returns its `error.type`. */
-const markFailed = (span, thrown) => {
+const markFailed = (span, thrown, time) => {
   let type = '_OTHER';
   try {
     type = thrown instanceof Error ? String(thrown.name) : type;
-    span.recordException(thrown);
+    span.recordException(thrown, time);
   } catch {
     // The value is null, or has getters that throw.
   }
@@ -93,26 +93,62 @@ const traceSend = (pairs, send) => {
   return answers;
 };
 
-/** Measures `attempt(onFailure)` in a span that continues the message's trace. `onFailure` takes the thrown value. */
-const traceProcess = (job, attempt) => (otel ? inSpan(job, attempt) : attempt(() => {}));
+/** Measures a handler in a span that continues the message's trace. The span stays open until the outcome is known. */
+class Observation {
+  #labels;
+  #span;
+  #context;
+  #onError;
+  #startedAt;
+  #returnedAt;
 
-const inSpan = async ({ queue, type, tenant, id, attempts, headers }, attempt) => {
-  const labels = attributesOf('process', queue, type);
-  const attributes = attributesOf('process', queue, type);
-  attributes['messaging.vez.tenant'] = tenant;
-  attributes['messaging.vez.attempt'] = attempts + 1;
-  attributes['messaging.message.id'] = id;
-  const parent = otel.propagation.extract(otel.ROOT_CONTEXT, headers);
-  const options = { kind: otel.SpanKind.CONSUMER, attributes };
-  const span = otel.trace.getTracer('vez').startSpan(`process ${queue}`, options, parent);
-  const onFailure = (thrown) => (labels['error.type'] = markFailed(span, thrown));
-  const startedAt = performance.now();
+  constructor({ queue, type, tenant, id, attempts, headers }, onError) {
+    const attributes = attributesOf('process', queue, type);
+    attributes['messaging.vez.tenant'] = tenant;
+    attributes['messaging.vez.attempt'] = attempts + 1;
+    attributes['messaging.message.id'] = id;
+    const parent = otel.propagation.extract(otel.ROOT_CONTEXT, headers);
+    const options = { kind: otel.SpanKind.CONSUMER, attributes };
+    this.#span = otel.trace.getTracer('vez').startSpan(`process ${queue}`, options, parent);
+    this.#context = otel.trace.setSpan(parent, this.#span);
+    this.#labels = attributesOf('process', queue, type);
+    this.#onError = onError;
+  }
+
+  within(callback) {
+    this.#startedAt = performance.now();
+    return otel.context.with(this.#context, callback);
+  }
+
+  returned() {
+    this.#returnedAt = performance.now();
+  }
+
+  end({ kind, error }, hasFailed) {
+    const endedAt = this.#returnedAt ?? performance.now(); // An abandoned handler has not returned.
+    try {
+      this.#span.setAttribute('messaging.vez.outcome', (this.#labels['messaging.vez.outcome'] = kind));
+      if (hasFailed) {
+        this.#labels['error.type'] = markFailed(this.#span, error, endedAt);
+      }
+      durationHistogram().record((endedAt - this.#startedAt) / 1_000, this.#labels);
+      this.#span.end(endedAt);
+    } catch (thrown) {
+      this.#onError(thrown);
+    }
+  }
+}
+
+const UNOBSERVED = { within: (callback) => callback(), returned() {}, end() {} };
+
+/** Starts the Observation of a job. An error of OpenTelemetry goes to `onError`, and does not fail the job. */
+const observe = (job, onError) => {
   try {
-    return await otel.context.with(otel.trace.setSpan(parent, span), () => attempt(onFailure));
-  } finally {
-    durationHistogram().record((performance.now() - startedAt) / 1_000, labels);
-    span.end();
+    return otel ? new Observation(job, onError) : UNOBSERVED;
+  } catch (thrown) {
+    onError(thrown);
+    return UNOBSERVED;
   }
 };
 
-module.exports = { inject, traceProcess, traceSend };
+module.exports = { inject, observe, traceSend };

@@ -6,23 +6,25 @@ const { randomUUID } = require('node:crypto');
 const { once } = require('node:events');
 const { createInterface } = require('node:readline');
 const { setTimeout: sleep } = require('node:timers/promises');
-const { Attempt } = require('./attempt.js');
+const { usesAttempt } = require('./attempt.js');
 const { Client } = require('./client.js');
-const { handle } = require('./consumer.js');
+const { NO_PREFETCH } = require('./consumer.js');
 const { warnerOf } = require('./errors.js');
+const { handle } = require('./execution.js');
 const { awaitResult } = require('./handler-result.js');
-const { Effects, Permanent, Stopped, jobOf, verdictOf } = require('./job.js');
+const { Effects, Stopped, jobOf } = require('./job.js');
 const { ON_CONFLICT, encode } = require('./message.js');
-const { NO_PREFETCH } = require('./prefetch.js');
+const { TypeLimits } = require('./type-limits.js');
 const validate = require('./validate.js');
+const { Permanent, encodeVerdict, verdictOf } = require('./verdicts.js');
 
 const START_MS = 60_000;
 const DRAIN_MS = 60_000;
 
 const STATE = { attempts: 0, isLastAttempt: false, stopReason: undefined, counts: undefined, progress: undefined };
 
-/** Returns the job for a vez.v1.NewMessage, with its effects and its attempt. */
-const deliver = (queue, sent, { attempts, isLastAttempt, stopReason, counts, progress }) => {
+/** Returns the job for a vez.v1.NewMessage, with its effects. `onLimit` gets the limits of its type. */
+const deliver = (queue, sent, { attempts, isLastAttempt, stopReason, counts, progress }, onLimit = () => {}) => {
   const metadata = { queue, tenant: 'default', lane: sent.lane, attempts };
   const timestamps = { publishedAt: { seconds: Date.now() / 1_000, nanos: 0 } };
   const message = { ...sent, id: randomUUID(), payload: Buffer.from(sent.payload), metadata, timestamps };
@@ -34,16 +36,15 @@ const deliver = (queue, sent, { attempts, isLastAttempt, stopReason, counts, pro
     controller.abort(new Stopped(stopReason));
   }
   const effects = new Effects(delivery);
-  const attempt = new Attempt(delivery, warnerOf(console));
-  const job = jobOf(delivery, controller, effects, attempt);
+  const job = jobOf(delivery, controller, effects, new TypeLimits(delivery, warnerOf(console), onLimit));
   if (progress !== undefined) {
     job.setProgress(progress);
   }
-  return { job, effects, attempt };
+  return { job, effects };
 };
 
-const prepare = (message, state = {}) =>
-  deliver(message?.queue, encode(message), validate.options('the state of the job', state, STATE));
+const prepare = (message, state = {}, onLimit = undefined) =>
+  deliver(message?.queue, encode(message), validate.options('the state of the job', state, STATE), onLimit);
 
 const createJob = (message, state) => prepare(message, state).job;
 
@@ -69,22 +70,30 @@ const checkConflicts = (requests) => {
   }
 };
 
+const declined = (cause) => new Error(`The handler declined the job: ${cause.message}`, { cause });
+
 const run = async (handler, message, state) => {
   validate.handler(handler);
-  const { job, effects, attempt } = prepare(message, state);
+  let isLastOfType = false;
+  const { job, effects } = prepare(message, state, (_, isLast) => (isLastOfType ||= isLast));
   const { tenant, lane } = job;
-  let outcome;
+  let ending;
   try {
     const { result } = await handle(handler, job, effects);
     checkConflicts(effects.publish);
     const published = effects.publish.flatMap(({ queue, messages }) =>
       messages.map((sent) => deliver(queue, { ...sent, tenant, lane: sent.lane ?? lane }, STATE).job),
     );
-    outcome = { verdict: 'ack', result, published };
+    ending = { verdict: 'ack', result, published };
   } catch (error) {
-    outcome = { verdict: 'retry', ...attempt.verdict(verdictOf(error)), error, published: [] };
+    const verdict = verdictOf(error);
+    if (verdict?.verdict === 'decline') {
+      throw declined(error);
+    }
+    const isFinal = isLastOfType && usesAttempt(encodeVerdict(verdict));
+    ending = { verdict: 'retry', ...(isFinal ? { verdict: 'permanent' } : verdict), error, published: [] };
   }
-  return { ...outcome, used: job.used, progress: job.progress };
+  return { ...ending, used: job.used, progress: job.progress };
 };
 
 /** Returns the lines `address` and `console` that a temporary broker prints. */
@@ -150,19 +159,21 @@ const broker = async (test, args = []) => {
   const drain = async (queue, handler) => {
     validate.handler(handler);
     let jobs = 0;
-    let assertion;
+    let failure;
     const count = async (job) => {
       jobs++;
       try {
         return await awaitResult(handler(job));
       } catch (error) {
-        assertion ??= error?.name === 'AssertionError' || error?.matcherResult ? error : undefined; // Jest has the latter.
+        const isAssertion = error?.name === 'AssertionError' || error?.matcherResult; // Jest has the latter.
+        failure ??= verdictOf(error)?.verdict === 'decline' ? declined(error) : isAssertion ? error : undefined;
         throw error;
       }
     };
     const consumer = client.consume(queue, count, { [NO_PREFETCH]: true }); // The order must not depend on timing.
     try {
-      for (const deadline = performance.now() + DRAIN_MS; await hasWork(printed.console, queue); await sleep(10)) {
+      const deadline = performance.now() + DRAIN_MS;
+      for (; !failure && (await hasWork(printed.console, queue)); await sleep(10)) {
         if (performance.now() > deadline) {
           throw new Error(`Queue ${queue} still has work after ${DRAIN_MS} ms and ${jobs} jobs`);
         }
@@ -170,8 +181,8 @@ const broker = async (test, args = []) => {
     } finally {
       await consumer.stop();
     }
-    if (assertion) {
-      throw assertion;
+    if (failure) {
+      throw failure;
     }
     return jobs;
   };

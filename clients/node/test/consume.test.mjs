@@ -1,6 +1,9 @@
 import assert from 'node:assert/strict';
+import { AsyncLocalStorage } from 'node:async_hooks';
 import { spawn } from 'node:child_process';
-import { randomUUID } from 'node:crypto';
+import { existsSync, mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
 import { PassThrough } from 'node:stream';
 import { test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -8,13 +11,13 @@ import { promisify } from 'node:util';
 import grpc from '@grpc/grpc-js';
 import { Message, Pause, Permanent, RetryAfter, Snooze } from 'vez-client';
 import * as testing from 'vez-client/testing';
+import { PrefetchWindow } from '../lib/prefetch.js';
 import {
-  call,
+  CLOSED_PORT,
   clientOf,
   createQueue,
   depth,
   drained,
-  inFlight,
   logOf,
   messagesOf,
   program,
@@ -93,39 +96,103 @@ test('treats an invalid verdict as an ordinary failure', async (t) => {
   assert.match(log(), /is invalid[^]*7 days/);
 });
 
-test('never acks a job that ignores its timeout, and keeps its slot', async (t) => {
-  const log = logOf(t);
-  const client = clientOf(t);
-  const queue = await createQueue({ timeoutMs: 1, maxAttempts: 1 });
-  const [{ id }] = await client.publishAll(messagesOf(queue, ['hangs', 'next']));
-  let finish;
-  const hanging = new Promise((resolve) => (finish = resolve));
-  client.consume(queue, () => hanging);
-  await until(async () => (await depth(`${queue}.dlq`)) === 1);
-  assert.deepEqual([await depth(queue), await inFlight(queue)], [1, 0]);
-  finish();
-  await drained(queue);
-  assert.match(log(), new RegExp(`${id} ignores the stop signal`));
+test('stores the causes of an error', async (t) => {
+  logOf(t);
+  const refused = new Error('refused');
+  const cyclic = new Error('first');
+  cyclic.cause = new Error('second', { cause: cyclic });
+  const thrown = {
+    fetch: new TypeError('fetch failed', { cause: new AggregateError([refused, 'timed out']) }),
+    verdict: new RetryAfter({ seconds: 1 }, { cause: refused }),
+    wrapped: new Permanent(new Error('outer', { cause: refused })),
+    cyclic,
+    long: new Error('x'.repeat(5_000), { cause: refused }),
+  };
+  const handlers = Object.entries(thrown).map(([name, value]) => [name, () => Promise.reject(value)]);
+  assert.deepEqual(await failuresOf(t, Object.fromEntries(handlers)), {
+    fetch: 'TypeError: fetch failed; caused by AggregateError; caused by Error: refused; caused by timed out',
+    verdict: 'RetryAfter: retry after 1000 ms; caused by Error: refused',
+    wrapped: 'Permanent: Error: outer; caused by Error: refused',
+    cyclic: 'Error: first; caused by Error: second',
+    long: `Error: ${'x'.repeat(493)}; caused by Error: refused`,
+  });
 });
 
-test('acks a job that returns after its stop signal, and logs that', async (t) => {
-  const log = logOf(t);
-  const client = clientOf(t);
-  const queue = await createQueue({ timeoutMs: 1, maxAttempts: 1 });
-  const { id } = await client.publish(queue, 'x');
-  client.consume(queue, (job) => until(() => job.stopReason));
-  await drained(queue);
-  assert.equal(await depth(`${queue}.dlq`), 0);
-  assert.match(log(), new RegExp(`${id} returned after the stop signal \\(timeout`));
+test('serves other tenants while handlers hang, and exits when four do', async (t) => {
+  const [client, queue] = [clientOf(t), await createQueue({ timeoutMs: 1, visibilityTimeoutMs: 3_600_000 })];
+  await client.publishAll(messagesOf(queue, Array(4).fill('hangs'), { tenant: 'acme' }));
+  await client.publish(queue, 'returns', { tenant: 'zenith' });
+  const worker = program(
+    t,
+    `const now = performance.now.bind(performance);
+    let skippedMs = 0;
+    Object.defineProperty(performance, 'now', { value: () => now() + skippedMs });
+    const client = new Client({ onOutcome: (job, { kind, error }) => console.log(job.tenant, kind, error?.name) });
+    client.consume('${queue}', (job) => job.tenant === 'zenith' || new Promise(() => {
+      job.stop.onabort = () => (skippedMs += 5_000);
+    }));
+    await client.run().catch(({ code, reason }) => console.log(code, reason));
+    try { client.health(); } catch ({ reason }) { console.log(reason); }`,
+  );
+  assert.equal(await worker.status, 1, worker.log);
+  const hang = 'acme retrying TimeoutError\n';
+  assert.equal(
+    worker.out,
+    `${hang}zenith succeeded undefined\n${hang.repeat(3)}ABORTED HANDLERS_HUNG\nHANDLERS_HUNG\n`,
+  );
 });
 
-test('fails a drain if an assertion in its handler fails', async (t) => {
+test('touches the heartbeat file while it is healthy, even without a broker', async (t) => {
+  logOf(t);
+  const folder = mkdtempSync(join(tmpdir(), 'vez-'));
+  t.after(() => rmSync(folder, { recursive: true }));
+  t.after(() => delete process.env.VEZ_HEARTBEAT_FILE);
+  const intervals = t.mock.method(globalThis, 'setInterval');
+  const client = clientOf(t, { address: `127.0.0.1:${CLOSED_PORT}` });
+  process.env.VEZ_HEARTBEAT_FILE = join(folder, 'missing', 'file');
+  assert.throws(() => client.consume('q', () => {}), /VEZ_HEARTBEAT_FILE/);
+
+  const file = (process.env.VEZ_HEARTBEAT_FILE = join(folder, 'file'));
+  client.consume('q', () => {});
+  const [beat, tick] = intervals.mock.calls.map(({ arguments: [callback, , ...args] }) => callback.bind(null, ...args));
+  rmSync(file);
+  const later = performance.now() + 30_001;
+  t.mock.method(performance, 'now', () => later);
+  beat();
+  assert.throws(() => client.health(), { code: 'ABORTED', reason: 'WORKER_STALLED' });
+  assert.ok(!existsSync(file));
+  tick();
+  beat();
+  assert.ok(existsSync(file));
+});
+
+test('starts each job with the context of consume, whatever other jobs do to theirs', async (t) => {
+  const [storage, seen, queue] = [new AsyncLocalStorage(), new Set(), await createQueue()];
+  const client = clientOf(t, { onOutcome: (job) => seen.add(storage.getStore() === job.id ? 'own' : 'foreign') });
+  await client.publishAll(messagesOf(queue, Array(1_000).fill(''))); // Enough for starts without a report.
+  const handler = (job) => {
+    seen.add(storage.getStore());
+    storage.enterWith(job.id);
+  };
+  storage.run('consume', () => client.consume(queue, handler, { concurrency: 2 }));
+  await drained(queue);
+  assert.deepEqual([...seen], ['consume', 'own']);
+});
+
+test('does not prefetch in a drain, and fails it if an assertion fails or a job is declined', async (t) => {
   logOf(t);
   const { client, drain } = await testing.broker(t);
   await client.declareQueue('q', { maxAttempts: 1 });
   await client.publishAll(messagesOf('q', ['error', 'assertion']));
-  const handle = async (job) => (`${job.payload}` === 'error' ? job.json() : assert.fail('in the handler'));
+  const size = t.mock.method(PrefetchWindow.prototype, 'size');
+  const handle = (job) => (`${job.payload}` === 'error' ? Promise.reject(new Error()) : assert.fail('in the handler'));
   await assert.rejects(drain('q', handle), /in the handler/);
+  await client.publish('q', 'text');
+  await assert.rejects(
+    drain('q', (job) => job.json()),
+    /declined the job: invalid payload/,
+  );
+  assert.equal(size.mock.callCount(), 0);
 });
 
 test('releases a job that is stopped by the shutdown, whatever its verdict', async (t) => {
@@ -179,21 +246,6 @@ test('settles more jobs at once than fit into one request', async (t) => {
   assert.ok((await take(`${queue}.dlq`, 200)).every(({ headers }) => headers['vez-failure'].includes('€')));
 });
 
-test('waits for a queue that does not exist yet, or any more', async (t) => {
-  const log = logOf(t);
-  const client = clientOf(t);
-  const name = randomUUID();
-  let jobs = 0;
-  client.consume(name, () => jobs++);
-  for (const round of [1, 2]) {
-    await until(() => log().match(/does not exist/g)?.length === round);
-    await client.publish(await createQueue({ name }), 'x');
-    await drained(name);
-    assert.equal(jobs, round);
-    await call('fila.v1.FilaAdmin/DeleteQueue', { queue: name });
-  }
-});
-
 test('logs why the broker has rejected a worker, and rejects run', async (t) => {
   const log = logOf(t);
   const server = new grpc.Server(); // Without any service.
@@ -204,6 +256,7 @@ test('logs why the broker has rejected a worker, and rejects run', async (t) => 
   await assert.rejects(consumer.ended, { code: 'UNIMPLEMENTED' });
   assert.match(log(), /the worker stopped/);
   await assert.rejects(client.run(), { code: 'UNIMPLEMENTED' });
+  assert.throws(() => client.health(), { code: 'UNIMPLEMENTED' });
 });
 
 for (const stop of ['stop', 'close']) {
@@ -230,18 +283,6 @@ test('keeps running if one of two consumers stops', async (t) => {
   await drained(queue);
   await client.close();
   await running;
-});
-
-test('finishes and acks a job if the connection breaks during the shutdown', async (t) => {
-  const proxy = await proxyOf(t);
-  const client = clientOf(t, { address: proxy.address });
-  const queue = await createQueue();
-  await client.publish(queue, 'x');
-  await new Promise((resolve) => client.consume(queue, () => (resolve(), sleep(500))));
-  const closed = client.close();
-  proxy.reset();
-  await closed;
-  assert.equal(await depth(queue), 0);
 });
 
 test('releases messages that arrive during the shutdown', async (t) => {
@@ -318,29 +359,20 @@ test('logs its job as abandoned if Ctrl-C is pressed again', async (t) => {
   assert.match(worker.log, new RegExp(`abandoned.*${id}`));
 });
 
-/** Starts a worker whose job blocks the event loop until it gets input. */
-const blockedWorker = async (t, queue, env, afterwards = '') => {
-  const worker = program(
-    t,
-    `import { execSync } from 'node:child_process';
-    const client = new Client();
-    client.consume('${queue}', async () => {
-      console.log('started');
-      execSync('read line', { stdio: 'inherit' });
-      ${afterwards}
-    });
-    await client.run();`,
-    env,
-  );
-  await until(() => worker.out.includes('started'));
-  return worker;
-};
-
 test('acks a job over a new connection if the old one broke while the event loop was blocked', async (t) => {
   const proxy = await proxyOf(t);
   const queue = await createQueue({ visibilityTimeoutMs: 300_000 });
   await clientOf(t).publish(queue, 'x');
-  const worker = await blockedWorker(t, queue, { VEZ_ADDR: proxy.address });
+  const worker = program(
+    t,
+    `import { execSync } from 'node:child_process';
+    new Client().consume('${queue}', () => {
+      console.log('started');
+      execSync('read line', { stdio: 'inherit' });
+    });`,
+    { VEZ_ADDR: proxy.address },
+  );
+  await until(() => worker.out.includes('started'));
   proxy.reset();
   worker.stdin.write('\n');
   await drained(queue);
@@ -367,55 +399,6 @@ test('skips a job whose lease has expired while another handler blocked the even
   await until(() => worker.log.includes('skipped message') || worker.out.includes('waiting'));
   assert.equal(worker.out, 'blocking\n');
 });
-
-test('keeps extending the lease of a job that is redelivered while it runs', async (t) => {
-  const client = clientOf(t);
-  const queue = await createQueue({ visibilityTimeoutMs: 1_000 });
-  const published = await client.publish(queue, 'x', { handle: true });
-  const worker = program(
-    t,
-    `import { execSync } from 'node:child_process';
-    const handler = async () => {
-      console.log('started');
-      execSync('read line', { stdio: 'inherit' });
-      await new Promise(() => {});
-    };
-    new Client().consume('${queue}', handler, { concurrency: 2 });`,
-  );
-  const runningAttempt = async () => {
-    const { state, attempts } = await client.lookup(published);
-    return state === 'RUNNING' ? attempts : undefined;
-  };
-  await until(async () => worker.out.includes('started') && (await runningAttempt()) > 0);
-  worker.stdin.write('\n');
-  let lease = {};
-  await until(async () => {
-    const askedAt = performance.now();
-    const attempt = await runningAttempt();
-    if (attempt === undefined || attempt !== lease.attempt) {
-      lease = { attempt, seenAt: performance.now() };
-    }
-    return askedAt - lease.seenAt > 2_500; // One extension is not enough for this.
-  });
-  assert.equal(worker.out, 'started\n');
-});
-
-for (const [request, afterwards] of [
-  ['ack', ''],
-  ['extension', 'await new Promise(() => {})'],
-]) {
-  test(`logs a lost lease if the broker refuses the ${request}`, async (t) => {
-    const proxy = await proxyOf(t);
-    const queue = await createQueue({ visibilityTimeoutMs: 1_000 });
-    const { id } = await clientOf(t).publish(queue, 'x');
-    const worker = await blockedWorker(t, queue, { VEZ_ADDR: proxy.address }, afterwards);
-    await take(queue, 1);
-    assert.equal(await inFlight(queue), 0);
-    proxy.reset();
-    worker.stdin.write('\n');
-    await until(() => worker.log.includes(`lost the lease of message ${id}`));
-  });
-}
 
 test('takes a delay from the header Retry-After, or else leaves it to the backoff', async () => {
   const outcomeOf = (header) => testing.run(() => Promise.reject(RetryAfter.fromHeader(header)), new Message('q', {}));

@@ -1,9 +1,10 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { inspect } from 'node:util';
-import { Message, Pause, RetryAfter, Snooze, jobType, route } from 'vez-client';
+import { Decline, Message, Pause, RetryAfter, Snooze, jobType, route } from 'vez-client';
 import { createJob, run } from 'vez-client/testing';
 import { z } from 'zod';
+import { Execution, handle } from '../lib/execution.js';
 import { clientOf, createQueue, drained, logOf, until } from './support/index.mjs';
 
 const schema = z.object({ to: z.email({ error: ({ input }) => `${input} is invalid` }), at: z.coerce.date() });
@@ -12,7 +13,24 @@ const sms = jobType('sms', { queue: 'q' });
 const MAIL = { to: 'ann@example.com', at: new Date(0) };
 const echo = (job, payload) => payload;
 
+/** Returns the nack with which a worker would settle a delivery. */
+const nackOf = async (handler, { type = '', payload = '1', losses = 0 }) => {
+  const [metadata, timestamps] = [{ attempts: 0 }, { publishedAt: {} }];
+  const delivery = { message: { type, payload: Buffer.from(payload), headers: {}, metadata, timestamps }, losses };
+  const execution = new Execution(undefined, delivery, {}, { limit() {} });
+  return (await execution.run((job, effects) => handle(handler, job, effects))).nack;
+};
+
 describe('a job type', () => {
+  it('does not start again after a lost worker if it allows only one attempt', async () => {
+    const handlerOf = (maxAttempts) => jobType('t', { queue: 'q', maxAttempts }).handler(echo);
+    assert.equal(await nackOf(handlerOf(1), { type: 't' }), undefined);
+    assert.equal(await nackOf(handlerOf(2), { type: 't', losses: 5 }), undefined);
+    const { verdict, error } = await nackOf(handlerOf(1), { type: 't', losses: 1 });
+    assert.deepEqual(verdict, { permanent: {} });
+    assert.match(error, /its worker was lost/);
+  });
+
   it('restores its payload, and ignores unknown fields', async () => {
     assert.deepEqual((await run(mail.handler(echo), mail.message({ ...MAIL, newer: 1 }))).result, MAIL);
     assert.equal((await run(sms.handler(echo), sms.message('text'))).result, 'text');
@@ -81,10 +99,10 @@ describe('a job type', () => {
     }
   });
 
-  it('dead-letters an invalid payload without quoting it', async () => {
+  it('declines an invalid payload without quoting it', async () => {
     for (const payload of ['s3cret', { ...MAIL, to: 's3cret' }]) {
-      const { verdict, error } = await run(mail.handler(echo), new Message('q', payload, { type: 'mail' }));
-      assert.equal(verdict, 'permanent');
+      const error = await run(mail.handler(echo), new Message('q', payload, { type: 'mail' })).catch((each) => each);
+      assert.ok(error.cause instanceof Decline);
       assert.doesNotMatch(inspect(error, { depth: null }), /s3cret/);
     }
   });
@@ -153,23 +171,17 @@ describe('a route', () => {
     const handler = route(mail.handler(echo), () => 'fallback', sms.handler(echo));
     const resultOf = async (type) => (await run(handler, ofType(type))).result;
     assert.deepEqual(await Promise.all(['sms', 'new', undefined].map(resultOf)), [1, 'fallback', 'fallback']);
-    assert.equal((await run(sms.handler(echo), ofType(undefined))).verdict, 'retry');
   });
 
-  it('snoozes each unknown type for 15 minutes, even after a flood of types', async (t) => {
-    const log = logOf(t);
-    let now = 0;
-    t.mock.method(performance, 'now', () => now);
-    const handler = sms.handler(echo);
-    const verdictOf = async (type) => (await run(handler, ofType(type))).verdict;
-    await Promise.all(Array.from({ length: 1_100 }, (_, index) => verdictOf(`flood-${index}`)));
-
-    now = 900_000;
-    assert.deepEqual([await verdictOf('new'), await verdictOf('new')], ['snooze', 'snooze']);
-    assert.equal(log().match(/unknown job type new/g).length, 1);
-    now += 899_999;
-    assert.equal(await verdictOf('new'), 'snooze');
-    now++;
-    assert.deepEqual([await verdictOf('new'), await verdictOf('newer')], ['retry', 'snooze']);
+  it('declines other jobs without a fallback, and tells an unknown type from an invalid job', async () => {
+    for (const [job, unknownType, text] of [
+      [{ type: 'new' }, true, /^unknown job type new$/],
+      [{}, false, /^the message has no job type/],
+      [{ type: 'sms', payload: '{' }, false, /^invalid payload/],
+    ]) {
+      const { verdict, error } = await nackOf(sms.handler(echo), job);
+      assert.deepEqual(verdict, { decline: { unknownType } });
+      assert.match(error, text);
+    }
   });
 });

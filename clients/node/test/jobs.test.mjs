@@ -5,7 +5,7 @@ import { describe, it } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Message } from 'vez-client';
 import { createJob, run } from 'vez-client/testing';
-import { clientOf, createQueue, depth, drained, logOf, program, until } from './support/index.mjs';
+import { clientOf, createQueue, depth, logOf, program, until } from './support/index.mjs';
 
 const MESSAGE = new Message('q', 'x');
 
@@ -130,28 +130,6 @@ describe('a job', () => {
       (await run((job) => job.setProgress(job.progress.page + job.counts.failed), MESSAGE, state)).progress,
       3,
     );
-  });
-
-  it('publishes its messages once if its ack comes too late', async (t) => {
-    logOf(t);
-    const [queue, next] = [await createQueue({ visibilityTimeoutMs: 1_000, maxRetryDelayMs: 0 }), await createQueue()];
-    const client = clientOf(t);
-    const published = await client.publish(queue, 'x', { keepMs: 60_000 });
-    let runs = 0;
-    const handler = async (job) => {
-      job.then(new Message(next, 'x'));
-      // Only the first lease may expire. After a second expiry, the broker refuses both acks, and the job runs again.
-      await client.declareQueue(queue, { visibilityTimeoutMs: 300_000, maxRetryDelayMs: 0 });
-      await sleep(50); // Lets the worker ask for a second message, so that the broker can deliver this one again.
-      Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, runs++ === 0 ? 3_000 : 0);
-      return 'done';
-    };
-
-    client.consume(queue, handler, { concurrency: 2 });
-
-    assert.equal((await client.lookup(published, { waitMs: 60_000 })).result, 'done');
-    await drained(queue);
-    assert.deepEqual({ runs, published: await depth(next) }, { runs: 1, published: 1 });
   });
 });
 

@@ -8,9 +8,10 @@ import { AsyncLocalStorageContextManager } from '@opentelemetry/context-async-ho
 import { W3CTraceContextPropagator } from '@opentelemetry/core';
 import { InMemoryMetricExporter, MeterProvider, PeriodicExportingMetricReader } from '@opentelemetry/sdk-metrics';
 import { BasicTracerProvider, InMemorySpanExporter, SimpleSpanProcessor } from '@opentelemetry/sdk-trace-base';
-import { Client, Message, Permanent } from 'vez-client';
+import { Client, Decline, Message, Permanent, RetryAfter } from 'vez-client';
+import { Reporter } from '../lib/outcomes.js';
 import { root } from '../lib/protocol.js';
-import { PACKAGE, clientOf, createQueue, logOf, node, take, until } from './support/index.mjs';
+import { PACKAGE, clientOf, createQueue, depth, logOf, messagesOf, node, take, until } from './support/index.mjs';
 
 const outcomeOf = async (client, queue, payload, options) =>
   client.lookup(await client.publish(queue, payload, { keepMs: 60_000, ...options }), { waitMs: 30_000 });
@@ -46,9 +47,10 @@ for (const [name, middleware, succeeds, error] of [
   });
 }
 
-test('rejects invalid middleware and headers', async (t) => {
+test('rejects invalid middleware, hooks and headers', async (t) => {
   assert.throws(() => new Client({ middleware: fail }), /middleware/);
   assert.throws(() => new Client({ headers: {} }), /headers/);
+  assert.throws(() => new Client({ onOutcome: [] }), /onOutcome/);
   await assert.rejects(clientOf(t, { headers: async () => ({}) }).publish('q', ''), /headers\(\)/);
 });
 
@@ -83,6 +85,7 @@ test('logs the first failure and the dead letter as errors, with fields', async 
   const client = clientOf(t, { logger: { warn() {}, error() {}, child } });
   client.consume(queue, fail);
   const { id } = await outcomeOf(client, queue, '', { type: 'mail', tenant: 'acme' });
+  await client.close();
   const fields = { vez_queue: queue, vez_type: 'mail', vez_tenant: 'acme', vez_id: id };
   assert.deepEqual(
     lines,
@@ -90,24 +93,76 @@ test('logs the first failure and the dead letter as errors, with fields', async 
   );
 });
 
-test('the documented middleware reports to Sentry', async (t) => {
+test("reports the broker's decision to the hook, and awaits it", async (t) => {
+  const [log, queue, outcomes] = [logOf(t), await createQueue(), {}];
+  const handlers = {
+    returns: () => {},
+    throws: fail,
+    delays: () => Promise.reject(new RetryAfter({ hours: 1 })),
+    declines: () => Promise.reject(new Decline('too new')),
+    chains: (job) => job.then(new Message('missing-queue', '')),
+  };
+  const onOutcome = async (job, { kind, error, isError }) => {
+    await (job.type === 'chains' && client.close());
+    outcomes[job.type] ??= [kind, error?.name, isError];
+    throw new Error('in the hook');
+  };
+  const client = clientOf(t, { onOutcome });
+  await client.publishAll(Object.keys(handlers).map((type) => new Message(queue, '', { type })));
+  await client.consume(queue, (job) => handlers[job.type](job)).ended;
+  assert.deepEqual(outcomes, {
+    returns: ['succeeded', undefined, false],
+    throws: ['retrying', 'RangeError', true],
+    delays: ['retrying', 'RetryAfter', false],
+    declines: ['postponed', 'Decline', false],
+    chains: ['dead', 'Permanent', true],
+  });
+  assert.match(log(), /declined message.*: too new[^]*missing-queue.*now a dead letter[^]*onOutcome failed/);
+});
+
+test('starts no jobs while too many calls of the hook are pending', async (t) => {
+  let resume;
+  const resumed = new Promise((resolve) => (resume = resolve));
+  const [onOutcome, queue] = [t.mock.fn(() => resumed), await createQueue()];
+  const client = clientOf(t, { onOutcome });
+  await client.publishAll(messagesOf(queue, Array(2_500).fill('')));
+  const backlog = t.mock.getter(Reporter.prototype, 'isBacklogged');
+  client.consume(queue, () => {});
+  await until(() => backlog.mock.calls.filter(({ result }) => result).length > 1);
+  assert.ok((await depth(queue)) > 0);
+  resume();
+  await until(() => onOutcome.mock.callCount() === 2_500);
+});
+
+test('the documented recipe reports to Sentry, with nothing from another job', async (t) => {
   const queue = await createQueue({ maxAttempts: 4, maxRetryDelayMs: 0 });
-  const page = await readFile(`${PACKAGE}/../../docs/guides/observability.md`, 'utf8');
-  const [, documented] = /```js\n(.*?)```/s.exec(page);
+  const [, documented] = /```js\n(import \* as Sentry.*?)```/s.exec(await readFile(`${PACKAGE}/README.md`, 'utf8'));
   const source = `${documented}
     const events = [];
     const send = async ([, [[{ type }, event]]]) => (type === 'event' && events.push(event), {});
     Sentry.init({ dsn: 'http://key@127.0.0.1:1/1', transport: () => ({ send, flush: async () => true }) });
-    client.consume('${queue}', () => { throw new RangeError('broken'); });
-    const published = await client.publish('${queue}', '', { type: 'mail', tenant: 'acme', keepMs: 60000 });
-    await client.lookup(published, { waitMs: 30000 });
-    await Sentry.flush();
+    client.consume('${queue}', async (job) => {
+      await Promise.resolve();
+      if (job.tenant === 'acme') Sentry.setUser({ id: 'ann' });
+      Sentry.addBreadcrumb({ message: job.tenant });
+      throw new RangeError(job.id + job.attempts);
+    });
+    for (const tenant of ['acme', 'zenith']) {
+      const published = await client.publish('${queue}', '', { type: 'mail', tenant, keepMs: 60000 });
+      await client.lookup(published, { waitMs: 30000 });
+    }
     await client.close();
+    await Sentry.flush();
     console.log(JSON.stringify(events));`;
   const child = node(t, ['--input-type=module', '--eval', source]);
   assert.equal(await child.status, 0, child.log);
-  const summary = ({ exception, tags }) => [exception.values[0].type, tags.vez_queue, tags.vez_type, tags.vez_tenant];
-  assert.deepEqual(JSON.parse(child.out).map(summary), Array(2).fill(['RangeError', queue, 'mail', 'acme']));
+  const summary = ({ exception, transaction, tags, user, breadcrumbs }) => {
+    assert.deepEqual([exception.values[0].type, transaction, tags.vez_queue], ['RangeError', 'mail', queue]);
+    const own = breadcrumbs.filter(({ message }) => !message.includes(tags.vez_id)); // Without the job's log line.
+    return [tags.vez_tenant, user?.id, ...own.map(({ message }) => message)].join();
+  };
+  const expected = ['acme,ann,acme', 'acme,ann,acme', 'zenith,,zenith', 'zenith,,zenith'];
+  assert.deepEqual(JSON.parse(child.out).map(summary), expected);
 });
 
 test('one trace leads from a request through a chain', async (t) => {
@@ -145,6 +200,10 @@ test('one trace leads from a request through a chain', async (t) => {
     assert.deepEqual(values, [id, 'first', 'acme']);
   }
   assert.deepEqual([first.status.code, second.status.code], [SpanStatusCode.UNSET, SpanStatusCode.ERROR]);
+  assert.deepEqual(
+    [first, second].map(({ attributes }) => attributes['messaging.vez.outcome']),
+    ['succeeded', 'dead'],
+  );
 
   const [{ descriptor, dataPoints }] = (await reader.collect()).resourceMetrics.scopeMetrics[0].metrics;
   assert.deepEqual([descriptor.name, descriptor.unit], ['messaging.process.duration', 's']);

@@ -49,7 +49,7 @@ describe('the installed package', () => {
 
   it('runs the examples of the README', async (t) => {
     const samples = [...readme.matchAll(/```js\n(.*?)```/gs)].map(([, code]) => code);
-    const names = ['render.mjs', 'main.mjs', 'render.test.mjs', 'mail.mjs', 'producer.mjs'];
+    const names = ['render.mjs', 'main.mjs', 'render.test.mjs', 'mail.mjs', 'producer.mjs', 'sentry.mjs'];
     assert.equal(samples.length, names.length);
     names.forEach((name, index) => write(name, samples[index]));
 
@@ -100,7 +100,8 @@ describe('the installed package', () => {
   it('has types for every module resolution of TypeScript', async (t) => {
     const source = `import { Client, Message, VezError, jobType, route, type Job, type Published } from 'vez-client';
       import { run } from 'vez-client/testing';
-      const client = new Client({ shutdownTimeoutMs: 1 });
+      const client = new Client({ onOutcome: (job, { kind, isError }) => isError && kind === 'dead' });
+      client.health();
       const published: Promise<Published> = client.publish('q', { doc: 42 }, { tenant: 'acme' });
       published.catch((error) => error instanceof VezError && error.reason);
       const handle = (job: Job<{ doc: number }>) => job.json().doc.toFixed();

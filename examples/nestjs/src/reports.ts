@@ -40,6 +40,8 @@ class ReportsWorker {
     await Promise.race([this.declare(), setTimeout(5_000, undefined, { ref: false })]);
     const render = renderReport.handler((job, { number }) => this.renderer.render(job.tenant, number, job.stop));
     this.consumer = this.vez.consume('reports', render, { concurrency: 10 });
+    // Only a restart ends handlers that hang.
+    this.consumer.ended.catch((error: VezError) => error.reason === 'HANDLERS_HUNG' && process.exit(1));
   }
 
   private async declare(): Promise<void> {

@@ -51,9 +51,7 @@ export const createQueue = async ({ name = randomUUID(), ...settings } = {}) => 
   return name;
 };
 
-const stat = (field) => async (queue) => Number((await call('fila.v1.FilaAdmin/GetStats', { queue }))[field] ?? 0);
-export const depth = stat('depth');
-export const inFlight = stat('inFlight');
+export const depth = async (queue) => Number((await call('fila.v1.FilaAdmin/GetStats', { queue })).depth ?? 0);
 export const drained = (queue) => until(async () => (await depth(queue)) === 0);
 
 /** Returns a client that is closed after the test. */
