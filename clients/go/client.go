@@ -51,6 +51,9 @@ type Options struct {
 	// Middleware runs around every handler. The first one is the outermost.
 	Middleware []Middleware
 
+	// OnOutcome learns how each attempt has ended, for example to report failures to an error tracker.
+	OnOutcome OutcomeHook
+
 	// Headers returns context, such as a request ID, for all published messages except schedules. A message's own headers take
 	// precedence. For Job.Then, it gets the handler's context.
 	Headers func(ctx context.Context) map[string]string
@@ -281,8 +284,10 @@ func (c *Client) CancelAll(ctx context.Context, queue, tenant string) (int, erro
 }
 
 // Close waits until every message that was sent has succeeded or failed, and closes the connections. Calls of [Client.Consume]
-// that are still running abandon their jobs and return [ErrClosed], so let them return first. Close may be called again.
+// that are still running stop their jobs without settling them and return [ErrClosed], so let them return first. Close may be
+// called again.
 func (c *Client) Close() {
 	c.publisher.close()
 	c.nodes.close()
+	liveness.remove(func(each *consumer) bool { return each.client == c && isClosed(each.ended) })
 }

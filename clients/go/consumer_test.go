@@ -105,14 +105,10 @@ func TestManyLongErrorsAtOnceFitIntoRequests(t *testing.T) {
 func TestWorkerWaitsForItsQueue(t *testing.T) {
 	queue, client := queueName(), newClient(t, vez.Options{})
 	jobs := receive(t, client, queue)
-	for round := 1; round <= 2; round++ {
-		await(t, "a warning", func() bool { return warnings(queue, "does not exist") == round })
-		createQueue(t, queue)
-		publish(t, client, queue, "hello")
-		next(t, jobs)
-		awaitDepth(t, queue, 0)
-		must(t, call("fila.v1.FilaAdmin/DeleteQueue", object{"queue": queue}, nil))
-	}
+	await(t, "a warning", func() bool { return warnings(queue, "does not exist") == 1 })
+	createQueue(t, queue)
+	publish(t, client, queue, "hello")
+	next(t, jobs)
 }
 
 // startJob returns when a handler has started a job, which ends when finish is closed or its context ends.
@@ -144,13 +140,13 @@ func TestRejectedWorkerLogsAndReturnsTheError(t *testing.T) {
 	if failure := (*vez.Error)(nil); !errors.As(next(t, ended), &failure) || failure.Code != codes.Unimplemented {
 		t.Errorf("Got %v", failure)
 	}
-	if warnings(queue, "the worker stopped") == 0 {
-		t.Errorf("Expected a warning. The log:\n%s", logged.String())
+	if warnings(queue, "the worker stopped") == 0 || client.Health() == nil {
+		t.Errorf("Expected an error and an unhealthy client. The log:\n%s", logged.String())
 	}
 }
 
 func TestShutdownReleasesAJobWhateverItsVerdict(t *testing.T) {
-	queue, client := newQueue(t), newClient(t, vez.Options{ShutdownTimeout: 100 * time.Millisecond})
+	queue, client := newQueue(t), newClient(t, vez.Options{ShutdownTimeout: time.Millisecond})
 	publish(t, client, queue, "job")
 	started := make(chan *vez.Job, 1)
 	stop, ended := consume(t, client, queue, 1, func(ctx context.Context, job *vez.Job) error {
@@ -168,32 +164,10 @@ func TestShutdownReleasesAJobWhateverItsVerdict(t *testing.T) {
 	}
 }
 
-func TestHandlerThatIgnoresItsTimeoutKeepsItsSlotAndIsNotAcked(t *testing.T) {
-	queue, client := queueName(), newClient(t, vez.Options{})
-	must(t, client.DeclareQueue(background, queue, vez.Settings{Timeout: time.Millisecond, MaxAttempts: vez.Int(1)}))
-	id := publish(t, client, queue, "hangs")
-	publish(t, client, queue, "next")
-	finish := make(chan bool)
-	consume(t, client, queue, 1, func(context.Context, *vez.Job) error {
-		<-finish
-		return nil
-	})
-
-	awaitDepth(t, queue+".dlq", 1)
-	awaitDepth(t, queue, 1)
-	close(finish)
-
-	awaitDepth(t, queue, 0)
-	awaitDepth(t, queue+".dlq", 1)
-	if warnings("ignores the stop signal", id) != 1 {
-		t.Errorf("Expected a warning, but got:\n%s", logged.String())
-	}
-}
-
 func TestWrappedAndExcessiveVerdictsApply(t *testing.T) {
 	queue, client := queueName(), newClient(t, vez.Options{})
 	must(t, client.DeclareQueue(background, queue, vez.Settings{MaxRetryDelay: vez.Duration(0)}))
-	for _, payload := range []any{1, 2, "not JSON"} {
+	for _, payload := range []any{1, 2} {
 		_, err := client.Publish(background, vez.NewMessage(queue, payload))
 		must(t, err)
 	}
@@ -206,9 +180,9 @@ func TestWrappedAndExcessiveVerdictsApply(t *testing.T) {
 	}))
 
 	awaitDepth(t, queue, 1)
-	awaitDepth(t, queue+".dlq", 2)
-	if jobs != 3 || warnings(queue, "7 days") != 1 {
-		t.Errorf("Expected 3 jobs and a warning, but got %d and:\n%s", jobs, logged.String())
+	awaitDepth(t, queue+".dlq", 1)
+	if jobs != 2 || warnings(queue, "7 days") != 1 {
+		t.Errorf("Expected 2 jobs and a warning, but got %d and:\n%s", jobs, logged.String())
 	}
 }
 
@@ -226,16 +200,6 @@ func TestShutdownSurvivesABrokenConnection(t *testing.T) {
 	}
 }
 
-func TestLostLeaseIsLogged(t *testing.T) {
-	queue := newQueue(t)
-	id, finish, _, _ := startJob(t, newClient(t, vez.Options{}), queue)
-	must(t, call("fila.v1.FilaService/Ack", object{"queue": queue, "messageId": id}, nil))
-
-	close(finish)
-
-	await(t, "a warning", func() bool { return warnings("lost the lease", id) == 1 })
-}
-
 func TestHandlerMayCloseTheClient(t *testing.T) {
 	queue, client := newQueue(t), newClient(t, vez.Options{})
 	id := publish(t, client, queue, "job")
@@ -245,40 +209,9 @@ func TestHandlerMayCloseTheClient(t *testing.T) {
 		return nil
 	})
 
-	if err := next(t, ended); err != vez.ErrClosed || warnings("abandoned", id) != 1 {
-		t.Errorf("Expected ErrClosed and an abandoned job, but got %v and:\n%s", err, logged.String())
+	if err := next(t, ended); err != vez.ErrClosed || warnings("did not confirm", id) != 1 {
+		t.Errorf("Expected ErrClosed and an unconfirmed job, but got %v and:\n%s", err, logged.String())
 	}
-}
-
-func TestMessageThatArrivesDuringTheShutdownIsReleased(t *testing.T) {
-	queue, client := queueName(), newClient(t, vez.Options{ShutdownTimeout: time.Hour})
-	must(t, client.DeclareQueue(background, queue, vez.Settings{VisibilityTimeout: time.Hour}))
-	publish(t, client, queue, "running")
-	started, finish := make(chan bool, 1), make(chan bool)
-	stop, ended := consume(t, client, queue, 10, func(_ context.Context, job *vez.Job) error {
-		if string(job.Payload) == "running" {
-			started <- true
-			<-finish
-		}
-		return nil
-	})
-	next(t, started)
-
-	stop()
-
-	// The worker may still take a message before it notices the stop.
-	await(t, "a message that the worker leaves", func() bool {
-		publish(t, client, queue, "late")
-		time.Sleep(100 * time.Millisecond)
-		depth, _ := stats(t, queue)
-		return depth > 1
-	})
-	await(t, "that the worker holds only its running job", func() bool {
-		_, leased := stats(t, queue)
-		return leased == 1
-	})
-	close(finish)
-	must(t, next(t, ended))
 }
 
 func TestSilentMistakesOfHandlersAreLogged(t *testing.T) {

@@ -12,7 +12,8 @@
 //
 // [Client.Consume] passes each message to a [Handler] as a [Job]. Returning nil acks the message. After an error, the job
 // is retried with a backoff, unless the error is a [Verdict] such as [Permanent] or [RetryAfter]. Delivery is at least
-// once, so a handler must be safe to repeat.
+// once, so a handler must be safe to repeat. An [OutcomeHook] learns how each attempt has ended, and [Client.Health] is a
+// liveness check.
 //
 // # Workflows
 //

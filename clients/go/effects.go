@@ -20,15 +20,15 @@ const (
 // effects are what a handler reports to the broker: its progress, its result, and the messages to publish with its ack.
 type effects struct {
 	keepsResult bool
-	batch       *proto.BatchRef         // The batch that the job belongs to.
-	warn        func(progressErr error) // Nil without a worker.
-	warnOnce    sync.Once
+	batch       *proto.BatchRef // The batch that the job belongs to.
+	execution   *execution      // Nil without a worker.
+	warnOnce    sync.Once       // About invalid progress.
 
 	requestedTenant string
-	isLastOfType    atomic.Bool // Whether the job type allows no further attempt.
 	hasKnownType    atomic.Bool
 
 	mutex    sync.Mutex
+	ctx      context.Context // That of the handler, or of the innermost middleware that has run.
 	inject   func(headers map[string]string)
 	progress string
 	result   []byte
@@ -161,8 +161,9 @@ func (j *Job) SetProgress(value any) error {
 		own.mutex.Lock()
 		defer own.mutex.Unlock()
 		own.progress = string(encoded)
-	} else if own.warn != nil {
-		own.warnOnce.Do(func() { own.warn(err) })
+		own.execution.progress(encoded)
+	} else if e := own.execution; e != nil {
+		own.warnOnce.Do(func() { e.consumer.warn("the progress of message %s was not reported: %v", label(e.delivery), err) })
 	}
 	return err
 }
@@ -216,10 +217,16 @@ func (j *Job) own() *effects {
 	return j.effects
 }
 
-func (e *effects) setInjector(inject func(headers map[string]string)) {
+func (e *effects) setContext(ctx context.Context, inject func(headers map[string]string)) {
 	e.mutex.Lock()
 	defer e.mutex.Unlock()
-	e.inject = inject
+	e.ctx, e.inject = ctx, inject
+}
+
+func (e *effects) handlerContext() context.Context {
+	e.mutex.Lock()
+	defer e.mutex.Unlock()
+	return e.ctx
 }
 
 // failure returns why a message was not added, which fails the attempt.
@@ -238,15 +245,13 @@ func (e *effects) lastProgress() string {
 	return e.progress
 }
 
-// end rejects later messages, and returns the messages and the result for the ack; nil if there are none.
+// end rejects later messages, and returns an ack with the messages and the result.
 func (e *effects) end() (*proto.Done, error) {
 	e.mutex.Lock()
 	defer e.mutex.Unlock()
 	e.hasEnded = true
-	if e.keepsResult && e.result != nil {
+	if e.keepsResult {
 		return &proto.Done{Publish: e.publish, Result: e.result}, e.err
-	} else if e.publish != nil {
-		return &proto.Done{Publish: e.publish}, e.err
 	}
-	return nil, e.err
+	return &proto.Done{Publish: e.publish}, e.err
 }

@@ -37,14 +37,16 @@ type Error struct {
 	Code codes.Code
 
 	// Reason is the broker's reason, such as QUEUE_NOT_FOUND or OUTCOME_UNKNOWN (vez.v1.ErrorReason). It is empty if the
-	// broker gave none, for example because it could not be reached.
+	// broker gave none, for example because it could not be reached. A worker has two reasons of its own, with the
+	// code Aborted: HANDLERS_HUNG and WORKER_STALLED (see Client.Health).
 	Reason string
 
 	// RetryAfter is how long to wait before repeating the call, 0 if the broker gives no such advice.
 	RetryAfter time.Duration
 
-	message string
-	cause   error
+	message     string
+	cause       error
+	isRetryable bool // Whether the broker says so.
 }
 
 // Error returns a description for people.
@@ -64,11 +66,7 @@ func (e *Error) Is(target error) bool {
 
 // Retryable returns whether the request was certainly not executed, and a retry may succeed.
 func (e *Error) Retryable() bool {
-	switch e.Reason {
-	case "NOT_LEADER", "DRAINING", "WRONG_GROUP", "LIMIT_REACHED":
-		return true
-	}
-	return e.Code == codes.Unavailable && e.Reason == ""
+	return e.isRetryable || e.Code == codes.Unavailable && e.Reason == ""
 }
 
 // isTransient returns whether a call that may safely be executed twice should be repeated.
@@ -135,10 +133,11 @@ func durationOf(millis uint64) time.Duration {
 // errorOfFailure converts the failure of one message.
 func errorOfFailure(failure *proto.Failure) *Error {
 	return &Error{
-		Code:       codes.Code(failure.GetCode()),
-		Reason:     failure.GetReason(),
-		RetryAfter: durationOf(failure.GetRetryAfterMs()),
-		message:    failure.GetMessage(),
+		Code:        codes.Code(failure.GetCode()),
+		Reason:      failure.GetReason(),
+		RetryAfter:  durationOf(failure.GetRetryAfterMs()),
+		message:     failure.GetMessage(),
+		isRetryable: failure.GetRetryable(),
 	}
 }
 
@@ -149,7 +148,7 @@ func errorOfCall(err error) *Error {
 	for _, detail := range described.Details() {
 		switch known := detail.(type) {
 		case *errdetails.ErrorInfo:
-			converted.Reason = known.Reason
+			converted.Reason, converted.isRetryable = known.Reason, known.Metadata["retryable"] == "true"
 		case *errdetails.RetryInfo:
 			converted.RetryAfter = max(known.RetryDelay.AsDuration(), 0)
 		}

@@ -26,7 +26,7 @@ type JobType[T any] struct {
 	Queue string
 
 	// MaxAttempts and Timeout lower the queue's settings; 0 keeps them. The worker logs a warning if they are higher.
-	// MaxAttempts does not apply to dead letters.
+	// MaxAttempts does not apply to dead letters. With 1, a job never starts twice, even if its worker is lost.
 	MaxAttempts int
 	Timeout     time.Duration
 
@@ -47,26 +47,28 @@ func (t JobType[T]) Message(payload T, options ...Option) Message {
 	return message
 }
 
-// Handler returns a handler for [Route] or [Client.Consume]. A job with an invalid payload becomes a dead letter without
-// running.
+// Handler returns a handler for [Route] or [Client.Consume]. It declines a job with an invalid payload; see [Decline].
 func (t JobType[T]) Handler(handler func(ctx context.Context, job *Job, payload T) error) Handler {
 	if handler == nil {
 		return Route(nil)
 	}
 	run := func(ctx context.Context, job *Job) error {
 		job.own().hasKnownType.Store(true)
-		if err := t.limitAttempts(job); err != nil {
-			return err
-		}
 		payload, err := t.decode(job.Payload)
 		if err != nil {
-			return Permanent(err)
+			return Decline(err)
 		}
+		isLast, err := t.limitAttempts(job)
+		if err != nil {
+			return err
+		}
+		job.IsLastAttempt = job.IsLastAttempt || isLast
+		job.own().execution.limit(t.Timeout, isLast)
 		if limit := durationOf(job.delivery.GetTimeoutMs()); 0 < limit && limit < t.Timeout {
-			job.routing.warnOnce("job type %s cannot raise the queue's timeout from %s to %s", t.Name, limit, t.Timeout)
+			job.own().execution.warnOnce("job type %s cannot raise the queue's timeout from %s to %s", t.Name, limit, t.Timeout)
 		}
 		if job.stop == nil { // In a unit test.
-			job.stop = newStopSignal()
+			job.stop = newStopSignal(context.Background())
 			defer job.stop.end()
 		}
 		ctx, cancel := job.stop.withTimeout(ctx, t.Timeout)
@@ -76,20 +78,21 @@ func (t JobType[T]) Handler(handler func(ctx context.Context, job *Job, payload 
 	return &route{map[string]Handler{t.Name: HandlerFunc(run)}, map[string]string{t.Name: t.Queue}, t.check()}
 }
 
-// limitAttempts marks the type's last attempt. It returns Permanent if none is left, as happens after crashes.
-func (t JobType[T]) limitAttempts(job *Job) error {
+// limitAttempts returns whether this is the type's last attempt, or Permanent if the job must not start.
+func (t JobType[T]) limitAttempts(job *Job) (isLast bool, _ error) {
 	_, isDeadLetter := job.Headers["vez-attempts"]
 	switch limit := int(job.delivery.GetMaxAttempts()); {
 	case t.MaxAttempts == 0 || isDeadLetter:
 	case 0 < limit && limit < t.MaxAttempts:
-		job.routing.warnOnce("job type %s cannot raise the queue's max_attempts from %d to %d", t.Name, limit, t.MaxAttempts)
+		job.own().execution.warnOnce("job type %s cannot raise the queue's max_attempts from %d to %d", t.Name, limit, t.MaxAttempts)
 	case job.Attempts >= t.MaxAttempts:
-		return Permanent(fmt.Errorf("the job has used all %d attempts of its type", t.MaxAttempts))
-	case job.Attempts == t.MaxAttempts-1:
-		job.IsLastAttempt = true
-		job.own().isLastOfType.Store(true)
+		return false, Permanent(fmt.Errorf("all %d attempts of its type have already failed", t.MaxAttempts))
+	case t.MaxAttempts == 1 && job.delivery.GetLosses() > 0:
+		return false, Permanent(errors.New("its worker was lost while this job was running, and its type allows only one attempt"))
+	default:
+		return job.Attempts == t.MaxAttempts-1, nil
 	}
-	return nil
+	return false, nil
 }
 
 func (t JobType[T]) check() error {

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"example.com/vez"
+	"example.com/vez/vezpb"
 	"example.com/vez/veztest"
 )
 
@@ -123,21 +124,34 @@ func TestInvalidTypedMessageIsNotPublished(t *testing.T) {
 	}
 }
 
-func TestInvalidPayloadIsPermanentAndNotQuoted(t *testing.T) {
-	for _, payload := range []string{``, `null`, `{}`, `4711`, `{"to":"a","at":"4711"}`, `{"to":"a","copies":4711}`} {
-		outcome := veztest.Run(t, sendMail.Handler(succeed), vez.NewMessage("mail", payload, vez.Type("send-mail")))
-		if outcome.Verdict != vez.KindPermanent || strings.Contains(outcome.Err.Error(), "4711") {
-			t.Errorf("Got %+v for %s", outcome, payload)
+// fatal records why a test helper fails its test.
+type fatal struct {
+	testing.TB
+	text string
+}
+
+func (f *fatal) Fatalf(format string, values ...any) { f.text = fmt.Sprintf(format, values...) }
+
+func TestInvalidPayloadIsDeclinedAndNotQuoted(t *testing.T) {
+	run := func(handler vez.Handler, payload string) {
+		test := &fatal{TB: t}
+		veztest.Run(test, handler, vez.NewMessage("mail", payload, vez.Type("send-mail")))
+		if !strings.Contains(test.text, "declined") || strings.Contains(test.text, "4711") {
+			t.Errorf("Got %q for %s", test.text, payload)
 		}
 	}
+	for _, payload := range []string{``, `null`, `{}`, `4711`, `{"to":"a","at":"4711"}`, `{"to":"a","copies":4711}`} {
+		run(sendMail.Handler(succeed), payload)
+	}
+	run(vez.JSON(succeed[mail]), `4711`)
 }
 
 func TestRouteChoosesTheHandlerByType(t *testing.T) {
 	typed := sendMail.Handler(vez.WithResult(func(_ context.Context, _ *vez.Job, m mail) (string, error) { return m.To, nil }))
 	fallback := vez.Returning(func(context.Context, *vez.Job) (string, error) { return "fallback", nil })
-	for name, expected := range map[string]string{"send-mail": `ack "ann"`, "new": `snooze "fallback"`, "": `retry "fallback"`} {
+	for name, expected := range map[string]string{"send-mail": `ack "ann"`, "new": `decline "fallback"`, "": `decline "fallback"`} {
 		message := vez.NewMessage("mail", `{"to":"ann","unknown":1}`, vez.Type(name))
-		alone, routed := veztest.Run(t, typed, message), veztest.Run(t, vez.Route(fallback, vez.Route(typed)), message)
+		alone, routed := veztest.Run(&fatal{TB: t}, typed, message), veztest.Run(t, vez.Route(fallback, vez.Route(typed)), message)
 		assertContains(t, fmt.Sprintf("%s %s", alone.Verdict, routed.Result), expected)
 	}
 	for expected, handler := range map[string]vez.Handler{
@@ -151,7 +165,9 @@ func TestRouteChoosesTheHandlerByType(t *testing.T) {
 func TestUnknownTypeCostsNoAttempt(t *testing.T) {
 	queue := newQueue(t)
 	publishMessage(t, vez.NewMessage(queue, "{}", vez.Type("new")))
-	broker.Drain(t, queue, sendMail.Handler(succeed))
+	test := &fatal{TB: t}
+	broker.Drain(test, queue, sendMail.Handler(succeed))
+	assertContains(t, test.text, "declined: unknown job type new")
 	awaitDepth(t, queue, 1)
 	if warnings(queue, "unknown job type new") != 1 || warnings(queue, "belongs to queue mail") != 1 {
 		t.Errorf("Expected two warnings. The log:\n%s", logged.String())
@@ -190,8 +206,12 @@ func TestOnlyCountedFailuresUseTheLastAttempt(t *testing.T) {
 		handler := once.Handler(func(context.Context, *vez.Job, int) error { return err })
 		assertContains(t, veztest.Run(t, handler, once.Message(1)).Verdict, expected)
 	}
-	crashed := &vez.Job{Type: "once", Payload: []byte("1"), Attempts: 1}
-	assertContains(t, once.Handler(succeed).Handle(background, crashed), "used all")
+	exhausted := &vez.Job{Type: "once", Payload: []byte("1"), Attempts: 1}
+	assertContains(t, once.Handler(succeed).Handle(background, exhausted), "have already failed")
+	lost := vez.JobOf(&vezpb.Delivery{Message: &vezpb.Message{Type: "once", Payload: []byte("1")}, Losses: 1})
+	assertContains(t, once.Handler(succeed).Handle(background, lost), "its worker was lost")
+	once.MaxAttempts = 2
+	must(t, once.Handler(succeed).Handle(background, lost))
 }
 
 func TestTypeCannotRaiseTheQueuesLimits(t *testing.T) {

@@ -40,7 +40,10 @@ func (c *Client) handle(ctx context.Context, job *Job, middleware []Middleware, 
 			err = &PanicError{value, string(debug.Stack())}
 		}
 	}()
-	job.effects.setInjector(c.injector(ctx))
+	if ctx == nil {
+		return errors.New("middleware must pass a context to next")
+	}
+	job.effects.setContext(ctx, c.injector(ctx))
 	if len(middleware) == 0 {
 		return firstError(handler.Handle(ctx, job), job.effects.failure())
 	}
@@ -67,22 +70,6 @@ func (m Middleware) around(ctx context.Context, job *Job, inner func(context.Con
 		innerErr = inner(ctx)
 		return innerErr
 	})
-}
-
-// ShouldReport returns whether an error of this attempt is the job's first failure, or makes it a dead letter. The client
-// logs those at the level ERROR. Call it in middleware after next has returned, to send the same errors to an error tracker.
-func (j *Job) ShouldReport(err error) bool {
-	return err != nil && isReportable(reportOf(err).verdict, j.StopReason(), j.Attempts == 0, j.IsLastAttempt)
-}
-
-func isReportable(verdict *Verdict, reason StopReason, isFirst, isLast bool) bool {
-	if reason != "" && reason != StopTimeout || !verdict.Counts() {
-		return false
-	}
-	if verdict == nil {
-		return isFirst || isLast
-	}
-	return isLast || isFirst && verdict.Kind != KindPause || verdict.Kind == KindPermanent
 }
 
 // HasKnownType returns whether the job has reached a handler of its [JobType]. Use only such types as labels of metrics,

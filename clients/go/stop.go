@@ -10,7 +10,11 @@ import (
 type StopReason string
 
 // The reasons to stop a job. To abort a job, return an error, such as ctx.Err(), because nil still acks the
-// message. If it ignores the signal for 5 seconds, the worker logs this and settles the message as if it had given up.
+// message.
+//
+// A handler that ignores the signal for 5 seconds is abandoned, except after StopLeaseLost: the worker settles the message as if
+// the handler had given up, and gives its slot to another job. Once as many abandoned handlers are running as the worker has
+// slots, but at least four, [Client.Consume] finishes the other jobs and fails with the reason HANDLERS_HUNG.
 const (
 	// StopCancelled means that the message was cancelled, or that an operator has stopped the job.
 	StopCancelled StopReason = "cancelled"
@@ -27,17 +31,18 @@ const (
 
 // stopSignal is the context of a handler, and the first reason for its cancellation.
 type stopSignal struct {
-	ctx    context.Context
-	cancel context.CancelFunc
+	ctx       context.Context
+	cancel    context.CancelFunc
+	startedAt time.Time // When all timeouts begin.
 
 	mutex    sync.Mutex
 	raised   StopReason
 	deadline time.Time // The earliest one; zero for none.
 }
 
-func newStopSignal() *stopSignal {
-	ctx, cancel := context.WithCancel(context.Background())
-	return &stopSignal{ctx: ctx, cancel: cancel}
+func newStopSignal(values context.Context) *stopSignal {
+	ctx, cancel := context.WithCancel(values)
+	return &stopSignal{ctx: ctx, cancel: cancel, startedAt: time.Now()}
 }
 
 // withTimeout limits the job's time, unless the timeout is 0.
@@ -47,7 +52,7 @@ func (s *stopSignal) withTimeout(ctx context.Context, timeout time.Duration) (co
 	}
 	s.mutex.Lock()
 	defer s.mutex.Unlock()
-	if deadline := time.Now().Add(timeout); s.deadline.IsZero() || deadline.Before(s.deadline) {
+	if deadline := s.startedAt.Add(timeout); s.deadline.IsZero() || deadline.Before(s.deadline) {
 		s.deadline = deadline
 	}
 	return context.WithDeadline(ctx, s.deadline)

@@ -26,10 +26,14 @@ const (
 	KindSnooze     VerdictKind = "snooze"
 	KindPermanent  VerdictKind = "permanent"
 	KindPause      VerdictKind = "pause"
+	KindDecline    VerdictKind = "decline"
 )
 
-// Verdict is an error that says what a failure means. Create one with [RetryAfter], [Snooze], [Permanent] or [Pause], and
-// return it from a handler, wrapped or not. The queue's on_failure script does not run then.
+// Verdict is an error that says what a failure means. Create one with [RetryAfter], [Snooze], [Permanent], [Pause] or
+// [Decline], and return it from a handler, wrapped or not. The queue's on_failure script does not run then. To store its cause
+// with the failed attempt, wrap both:
+//
+//	return fmt.Errorf("%w: %w", vez.RetryAfter(time.Minute), err)
 //
 // A negative duration counts as 0. One of more than 7 days is logged, and counts as 7 days. A positive one below a
 // millisecond, such as the bare number 60, is treated as a missing unit, and makes the failure an ordinary one.
@@ -45,8 +49,10 @@ type Verdict struct {
 	// Limit is the shared limit to pause; empty for the tenant.
 	Limit string
 
-	// Err is the error of Permanent.
+	// Err is the cause, such as the argument of Permanent or Decline. It may be nil.
 	Err error
+
+	isUnknownType bool
 }
 
 // RetryAfter retries the message after a delay. The attempt counts, so the last attempt dead-letters the message.
@@ -74,6 +80,13 @@ func SnoozeHeader(header string) error {
 // Permanent makes the message a dead letter at once, with the text of the error.
 func Permanent(err error) error {
 	return &Verdict{Kind: KindPermanent, Err: err}
+}
+
+// Decline returns a job that this worker cannot run, but a newer release may, for example because its payload has an unknown
+// value. The attempt does not count. The broker offers the job again after a growing delay. After 200 declines, which take at
+// least an hour, the job becomes a dead letter with the text of the error.
+func Decline(err error) error {
+	return &Verdict{Kind: KindDecline, Err: err}
 }
 
 // Pause returns the message to its position, and pauses one of its shared limits for a second to ten minutes. The attempt
@@ -105,25 +118,29 @@ func fromHeader(verdict Verdict, header string) error {
 	return timed(verdict)
 }
 
-// Error returns the text that is stored with the failed attempt.
+// Error returns the verdict and its cause as text.
 func (v *Verdict) Error() string {
-	switch {
+	switch isTimed := v.Kind != KindPermanent && v.Kind != KindDecline; {
+	case isTimed && v.Err != nil:
+		return fmt.Sprintf("%s: %s; caused by %v", v.Kind, v.Duration, v.Err)
+	case isTimed:
+		return fmt.Sprintf("%s: %s", v.Kind, v.Duration)
 	case v.Err != nil:
 		return v.Err.Error()
-	case v.Kind == KindPermanent:
-		return "permanent failure"
+	case v.Kind == KindDecline:
+		return "declined"
 	}
-	return fmt.Sprintf("%s: %s", v.Kind, v.Duration)
+	return "permanent failure"
 }
 
-// Unwrap returns the error of [Permanent], otherwise nil.
+// Unwrap returns the cause, or nil.
 func (v *Verdict) Unwrap() error {
 	return v.Err
 }
 
 // Counts returns whether a failure with this verdict counts as an attempt. A nil verdict is an ordinary failure.
 func (v *Verdict) Counts() bool {
-	return v == nil || v.Kind != KindSnooze && (v.Kind != KindPause || v.Limit == "")
+	return v == nil || v.Kind != KindSnooze && v.Kind != KindDecline && (v.Kind != KindPause || v.Limit == "")
 }
 
 // check returns why a verdict cannot be sent.
@@ -140,6 +157,8 @@ func (v *Verdict) addTo(nack *proto.Nack) {
 		nack.Verdict = &proto.Nack_Snooze{Snooze: &proto.Snooze{DelayMs: ms}}
 	case KindPermanent:
 		nack.Verdict = &proto.Nack_Permanent{Permanent: &proto.Permanent{}}
+	case KindDecline:
+		nack.Verdict = &proto.Nack_Decline{Decline: &proto.Decline{UnknownType: v.isUnknownType}}
 	case KindPause:
 		nack.Verdict = &proto.Nack_Pause{Pause: &proto.Pause{DurationMs: ms, Limit: v.Limit, Minimum: v.IsMinimum}}
 	}

@@ -9,6 +9,8 @@ import (
 	"maps"
 	"slices"
 	"strings"
+	"sync"
+	"sync/atomic"
 	"time"
 
 	"go.opentelemetry.io/otel"
@@ -36,7 +38,10 @@ type Config struct {
 }
 
 // Instrument returns options for a client that records the spans "send QUEUE" and "process QUEUE", and the histogram
-// messaging.process.duration. Existing middleware, headers and observers remain, and run within the spans.
+// messaging.process.duration. Existing middleware, headers, observers and hooks remain, and run within the spans.
+//
+// The span and the duration of a job measure its handler, but are recorded once its outcome is known, with the attribute
+// messaging.vez.outcome.
 func Instrument(options vez.Options, config Config) vez.Options {
 	duration, err := cmp.Or(config.MeterProvider, otel.GetMeterProvider()).Meter("vez").Float64Histogram(
 		"messaging.process.duration", metric.WithUnit("s"), metric.WithExplicitBucketBoundaries(buckets...))
@@ -44,9 +49,10 @@ func Instrument(options vez.Options, config Config) vez.Options {
 		otel.Handle(err)
 		duration = noop.Float64Histogram{}
 	}
-	i := &instruments{options, config, cmp.Or(config.TracerProvider, otel.GetTracerProvider()).Tracer("vez"), duration}
+	tracer := cmp.Or(config.TracerProvider, otel.GetTracerProvider()).Tracer("vez")
+	i := &instruments{original: options, config: config, tracer: tracer, duration: duration}
 	options.Middleware = append([]vez.Middleware{i.process}, options.Middleware...)
-	options.Headers, options.OnPublish = i.headers, i.send
+	options.Headers, options.OnPublish, options.OnOutcome = i.headers, i.send, i.record
 	return options
 }
 
@@ -55,6 +61,14 @@ type instruments struct {
 	config   Config
 	tracer   trace.Tracer
 	duration metric.Float64Histogram
+	attempts sync.Map // By *vez.Job, until the outcome is known.
+}
+
+type attempt struct {
+	span           trace.Span
+	queue, jobType string // The handler can change the job.
+	start          time.Time
+	end            atomic.Pointer[time.Time] // Nil while the handler runs.
 }
 
 func (i *instruments) propagator() propagation.TextMapPropagator {
@@ -98,29 +112,49 @@ func (i *instruments) send(ctx context.Context, call vez.PublishCall) (context.C
 }
 
 func (i *instruments) process(ctx context.Context, job *vez.Job, next func(context.Context) error) error {
+	// Without this, all jobs that carry no trace would join the span in which Consume was called.
+	ctx = trace.ContextWithSpanContext(ctx, trace.SpanContext{})
 	ctx = i.propagator().Extract(ctx, propagation.MapCarrier(job.Headers))
-	ctx, span := i.tracer.Start(ctx, "process "+job.Queue, trace.WithSpanKind(trace.SpanKindConsumer),
+	start := time.Now()
+	ctx, span := i.tracer.Start(ctx, "process "+job.Queue, trace.WithSpanKind(trace.SpanKindConsumer), trace.WithTimestamp(start),
 		trace.WithAttributes(attributes("process", job.Queue, job.Type, job.Tenant)...),
 		trace.WithAttributes(messageID.String(job.ID), attribute.Int("messaging.vez.attempt", job.Attempts+1)))
-	defer span.End()
-	start := time.Now()
-	err := next(ctx)
-
-	knownType := ""
-	if job.HasKnownType() {
-		knownType = job.Type
-	}
-	series := attributes("process", job.Queue, knownType, "")
-	if err != nil && !isPostponement(err) {
-		series = append(series, fail(span, err))
-	}
-	i.duration.Record(context.WithoutCancel(ctx), time.Since(start).Seconds(), metric.WithAttributes(series...))
-	return err
+	current := &attempt{span: span, queue: job.Queue, jobType: job.Type, start: start}
+	i.attempts.Store(job, current)
+	defer func() {
+		end := time.Now()
+		current.end.Store(&end)
+	}()
+	return next(ctx)
 }
 
-func isPostponement(err error) bool {
+// record ends the span of an attempt, and records its duration.
+func (i *instruments) record(ctx context.Context, job *vez.Job, outcome vez.Outcome) {
+	if found, ok := i.attempts.LoadAndDelete(job); ok {
+		current, now := found.(*attempt), time.Now()
+		end, knownType := *cmp.Or(current.end.Load(), &now), ""
+		defer current.span.End(trace.WithTimestamp(end))
+		if job.HasKnownType() {
+			knownType = current.jobType
+		}
+		kind := attribute.String("messaging.vez.outcome", string(outcome.Kind))
+		current.span.SetAttributes(kind)
+		series := append(attributes("process", current.queue, knownType, ""), kind)
+		if outcome.Err != nil && (outcome.IsError || !isDeliberate(outcome)) {
+			series = append(series, fail(current.span, outcome.Err, trace.WithTimestamp(end)))
+		}
+		i.duration.Record(ctx, end.Sub(current.start).Seconds(), metric.WithAttributes(series...))
+	}
+	if i.original.OnOutcome != nil {
+		i.original.OnOutcome(ctx, job, outcome)
+	}
+}
+
+// isDeliberate returns whether the handler has asked to run again, or has obeyed a cancellation.
+func isDeliberate(outcome vez.Outcome) bool {
 	var verdict *vez.Verdict
-	return errors.As(err, &verdict) && (verdict.Kind == vez.KindSnooze || verdict.Kind == vez.KindPause)
+	return errors.As(outcome.Err, &verdict) && verdict.Kind != vez.KindPermanent ||
+		outcome.Kind == vez.OutcomeCancelled && errors.Is(outcome.Err, context.Canceled)
 }
 
 // attributes omits empty values.
@@ -136,9 +170,9 @@ func attributes(operation, queue, jobType, tenant string) []attribute.KeyValue {
 }
 
 // fail marks a span as failed, and returns the attribute error.type.
-func fail(span trace.Span, err error) attribute.KeyValue {
+func fail(span trace.Span, err error, options ...trace.EventOption) attribute.KeyValue {
 	errorType := attribute.String("error.type", fmt.Sprintf("%T", err))
-	span.RecordError(err)
+	span.RecordError(err, options...)
 	span.SetStatus(codes.Error, err.Error())
 	span.SetAttributes(errorType)
 	return errorType

@@ -28,8 +28,8 @@ const (
 	drainTime = time.Minute
 )
 
-// Outcome describes how a handler ended.
-type Outcome struct {
+// HandlerResult describes how a handler ended.
+type HandlerResult struct {
 	// Verdict is what becomes of the message: vez.KindAck after nil, vez.KindRetry after an ordinary error, and otherwise the
 	// kind of the handler's verdict. A failure that uses the job type's last attempt is vez.KindPermanent.
 	Verdict vez.VerdictKind
@@ -52,31 +52,39 @@ type Outcome struct {
 }
 
 // Run calls a handler with the first delivery of a message, without a broker. The message is encoded as
-// Client.Publish does, and the test fails if it is invalid. To set the attempts or counts, or to end the context, create the job
-// with vez.NewJob and call Handle yourself.
-func Run(t testing.TB, handler vez.Handler, message vez.Message) Outcome {
+// Client.Publish does, and the test fails if it is invalid, or if the handler declines it. To set the attempts or counts, to end
+// the context or to expect a decline, create the job with vez.NewJob and call Handle yourself.
+func Run(t testing.TB, handler vez.Handler, message vez.Message) HandlerResult {
 	t.Helper()
 	job, err := vez.NewJob(message)
 	if err != nil {
 		t.Fatal(err)
 	}
-	outcome := Outcome{Verdict: vez.KindAck, Err: handler.Handle(context.Background(), job)}
-	outcome.Used, outcome.Progress = job.Used, job.Progress()
-	if published, result, err := job.Effects(); outcome.Err == nil && err == nil {
-		outcome.Published, outcome.Result = published, result
-	} else if outcome.Err == nil {
-		outcome.Err = err
+	result := HandlerResult{Verdict: vez.KindAck, Err: handler.Handle(context.Background(), job)}
+	result.Used, result.Progress = job.Used, job.Progress()
+	if published, value, err := job.Effects(); result.Err == nil && err == nil {
+		result.Published, result.Result = published, value
+	} else if result.Err == nil {
+		result.Err = err
+	}
+	if isDecline(result.Err) {
+		t.Fatalf("The job was declined: %v", result.Err)
 	}
 	var verdict *vez.Verdict
-	errors.As(outcome.Err, &verdict)
-	if outcome.Err != nil && job.IsLastAttempt && verdict.Counts() {
-		outcome.Verdict = vez.KindPermanent
+	errors.As(result.Err, &verdict)
+	if result.Err != nil && job.IsLastAttempt && verdict.Counts() {
+		result.Verdict = vez.KindPermanent
 	} else if verdict != nil {
-		outcome.Verdict, outcome.Duration, outcome.Limit = verdict.Kind, verdict.Duration, verdict.Limit
-	} else if outcome.Err != nil {
-		outcome.Verdict = vez.KindRetry
+		result.Verdict, result.Duration, result.Limit = verdict.Kind, verdict.Duration, verdict.Limit
+	} else if result.Err != nil {
+		result.Verdict = vez.KindRetry
 	}
-	return outcome
+	return result
+}
+
+func isDecline(err error) bool {
+	var verdict *vez.Verdict
+	return errors.As(err, &verdict) && verdict != nil && verdict.Kind == vez.KindDecline
 }
 
 // Broker is an empty broker on free local ports. It never outlives the test process.
@@ -157,12 +165,13 @@ func (b *Broker) stop() {
 }
 
 // Drain processes the jobs of a queue one after the other until none can start now, and returns their number. It does not
-// wait for delays, retries, rates or pauses. The test fails if the queue does not exist, or is not drained after a minute.
+// wait for delays, retries, rates or pauses. The test fails if the queue does not exist, if the handler declines a job, or if
+// the queue is not drained after a minute.
 func (b *Broker) Drain(t testing.TB, queue string, handler vez.Handler) int {
 	t.Helper()
 	ctx, stop := context.WithTimeout(context.Background(), drainTime)
 	defer stop()
-	counted := &counting{Handler: vez.Route(handler)}
+	counted := &counting{Handler: vez.Route(handler), stop: stop}
 	ended := make(chan error, 1)
 	go func() {
 		defer stop()
@@ -176,7 +185,9 @@ func (b *Broker) Drain(t testing.TB, queue string, handler vez.Handler) int {
 	if failure := <-ended; err == nil {
 		err = failure
 	}
-	if err != nil {
+	if declined := counted.declined.Load(); declined != nil {
+		t.Fatalf("A job of queue %s was declined: %v", queue, *declined)
+	} else if err != nil {
 		t.Fatalf("Cannot drain queue %s: %v", queue, err)
 	} else if hasWork {
 		t.Fatalf("Queue %s still has work after %s and %d jobs", queue, drainTime, counted.jobs.Load())
@@ -184,15 +195,22 @@ func (b *Broker) Drain(t testing.TB, queue string, handler vez.Handler) int {
 	return int(counted.jobs.Load())
 }
 
-// counting counts the jobs of a handler.
+// counting counts the jobs of a handler, and stops its consumer at the first decline.
 type counting struct {
 	vez.Handler
-	jobs atomic.Int64
+	stop     func()
+	jobs     atomic.Int64
+	declined atomic.Pointer[error]
 }
 
 func (c *counting) Handle(ctx context.Context, job *vez.Job) error {
 	c.jobs.Add(1)
-	return c.Handler.Handle(ctx, job)
+	err := c.Handler.Handle(ctx, job)
+	if isDecline(err) {
+		c.declined.Store(&err)
+		c.stop()
+	}
+	return err
 }
 
 // hasWork returns whether a job is running or could start.

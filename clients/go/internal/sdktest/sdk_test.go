@@ -3,10 +3,12 @@ package sdktest
 import (
 	"context"
 	"errors"
+	"fmt"
 	"log"
 	"os"
 	"reflect"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -79,6 +81,7 @@ func TestOneTraceLeadsFromARequestThroughAJobToTheNext(t *testing.T) {
 	)), nil)
 
 	spans, parent := recorder.Ended(), request.SpanContext()
+	slices.SortFunc(spans, func(a, b trace.ReadOnlySpan) int { return a.StartTime().Compare(b.StartTime()) })
 	equal(t, len(spans), 3)
 	for i, name := range []string{"producer: send traced", "consumer: process traced", "consumer: process traced"} {
 		equal(t, spans[i].SpanKind().String()+": "+spans[i].Name(), name)
@@ -88,6 +91,7 @@ func TestOneTraceLeadsFromARequestThroughAJobToTheNext(t *testing.T) {
 	}
 	equal(t, value(attribute.NewSet(spans[0].Attributes()...), "messaging.message.id"), published.ID)
 	equal(t, spans[2].Status(), trace.Status{Code: codes.Error, Description: "panic: broken"})
+	equal(t, value(attribute.NewSet(spans[2].Attributes()...), "messaging.vez.outcome"), "retrying")
 
 	var metrics metricdata.ResourceMetrics
 	equal(t, reader.Collect(context.Background(), &metrics), nil)
@@ -99,16 +103,25 @@ func TestOneTraceLeadsFromARequestThroughAJobToTheNext(t *testing.T) {
 	equal(t, errorsByType, map[any]any{"order": nil, nil: "*vez.PanicError"})
 }
 
-func TestSentryGetsTheFirstFailureAndTheDeadLetter(t *testing.T) {
+func TestSentryGetsEachErrorWithOnlyTheScopeOfItsJob(t *testing.T) {
 	transport := &sentry.MockTransport{}
 	equal(t, sentry.Init(sentry.ClientOptions{Dsn: "http://key@127.0.0.1:1/1", Transport: transport}), nil)
-	client, ctx, stop := start(t, "failing", vez.Options{Middleware: []vez.Middleware{reportToSentry}})
+	client, ctx, stop := start(t, "failing", vez.Options{Middleware: []vez.Middleware{isolateSentry}, OnOutcome: reportToSentry})
 	order := vez.JobType[int]{Name: "order", Queue: "failing", MaxAttempts: 3}
-	_, err := client.Publish(ctx, order.Message(1, vez.Tenant("acme")))
-	equal(t, err, nil)
+	for _, tenant := range []string{"acme", "nadir", "zenith"} {
+		_, err := client.Publish(ctx, order.Message(1, vez.Tenant(tenant)))
+		equal(t, err, nil)
+	}
 
-	equal(t, client.Consume(ctx, "failing", 1, order.Handler(func(_ context.Context, job *vez.Job, _ int) error {
-		if job.IsLastAttempt {
+	equal(t, client.Consume(ctx, "failing", 1, order.Handler(func(ctx context.Context, job *vez.Job, _ int) error {
+		hub := sentry.GetHubFromContext(ctx)
+		hub.AddBreadcrumb(&sentry.Breadcrumb{Message: job.Tenant}, nil)
+		if job.Tenant == "acme" {
+			hub.Scope().SetUser(sentry.User{ID: "ann"})
+			return job.Then(vez.NewMessage("missing", nil))
+		} else if job.Tenant == "nadir" {
+			return vez.RetryAfter(time.Hour)
+		} else if job.IsLastAttempt {
 			stop()
 		}
 		return errors.New([]string{"first", "second", "last"}[job.Attempts])
@@ -116,27 +129,35 @@ func TestSentryGetsTheFirstFailureAndTheDeadLetter(t *testing.T) {
 
 	var reported []string
 	for _, event := range transport.Events() {
-		reported = append(reported, event.Exception[0].Value)
-		equal(t, event.Tags, map[string]string{"vez_queue": "failing", "vez_type": "order", "vez_tenant": "acme"})
+		equal(t, len(event.Breadcrumbs), 1)
+		reported = append(reported, fmt.Sprintf("%s %s %s (%s) %.14s",
+			event.Transaction, event.Tags["vez_tenant"], event.Breadcrumbs[0].Message, event.User.ID, event.Exception[0].Value))
 	}
-	equal(t, reported, []string{"first", "last"})
+	slices.Sort(reported)
+	equal(t, reported, []string{"order acme acme (ann) cannot publish", "order zenith zenith () first", "order zenith zenith () last"})
 }
 
-func TestTheReadmeShowsTheTestedMiddleware(t *testing.T) {
+func TestTheReadmeShowsTheTestedRecipe(t *testing.T) {
 	function := func(file string) []string {
 		text, err := os.ReadFile(file)
 		equal(t, err, nil)
-		return strings.Fields(regexp.MustCompile(`(?s)func reportToSentry\(.*?\n *}\n`).FindAllString(string(text), 1)[0])
+		return strings.Fields(regexp.MustCompile(`(?s)func isolateSentry\(.*?func reportToSentry\(.*?\n *}\n`).FindAllString(string(text), 1)[0])
 	}
 	equal(t, function("../../README.md"), function("sdk_test.go"))
 }
 
-func reportToSentry(ctx context.Context, job *vez.Job, next func(context.Context) error) error {
+func isolateSentry(ctx context.Context, job *vez.Job, next func(context.Context) error) error {
 	hub := sentry.CurrentHub().Clone()
 	hub.Scope().SetTags(map[string]string{"vez_queue": job.Queue, "vez_type": job.Type, "vez_tenant": job.Tenant})
-	err := next(sentry.SetHubOnContext(ctx, hub))
-	if job.ShouldReport(err) {
-		hub.CaptureException(err)
+	hub.Scope().AddEventProcessor(func(event *sentry.Event, _ *sentry.EventHint) *sentry.Event {
+		event.Transaction = job.Type
+		return event
+	})
+	return next(sentry.SetHubOnContext(ctx, hub))
+}
+
+func reportToSentry(ctx context.Context, job *vez.Job, outcome vez.Outcome) {
+	if outcome.IsError {
+		sentry.GetHubFromContext(ctx).CaptureException(outcome.Err)
 	}
-	return err
 }

@@ -75,8 +75,9 @@ type Shell interface {
 	// Signal gives a handler the stop signal.
 	Signal(attempt *Attempt, reason StopReason)
 
-	// Abandon gives up a handler that has not returned. It no longer occupies a slot.
-	Abandon(attempt *Attempt)
+	// Abandon gives up a handler that has not returned. It no longer occupies a slot. The result is its stack trace, in at
+	// most 4,096 bytes; empty if it is unknown.
+	Abandon(attempt *Attempt) string
 
 	// Outcome reports how an attempt has ended, once for each handler call. Error trackers should see only errors.
 	Outcome(attempt *Attempt, kind OutcomeKind, isError bool)

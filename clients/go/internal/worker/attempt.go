@@ -137,8 +137,8 @@ func (a *Attempt) HasSlot() bool {
 	return a.state != prefetched && a.state != settling && a.state != ended
 }
 
-// JobType returns the message's type, with a bounded length.
-func (a *Attempt) JobType() string {
+// jobType returns the message's type, with a bounded length.
+func (a *Attempt) jobType() string {
 	return prefix(a.Delivery.Message.Type, 128)
 }
 

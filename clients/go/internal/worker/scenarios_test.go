@@ -282,7 +282,6 @@ func (s *scenario) Connect(delay Micros)                    { s.act("connect", n
 func (s *scenario) Disconnect()                             { s.act("disconnect", nil) }
 func (s *scenario) HalfClose()                              { s.act("half_close", nil) }
 func (s *scenario) Signal(a *Attempt, reason StopReason)    { s.act("signal", a, string(reason)) }
-func (s *scenario) Abandon(a *Attempt)                      { s.act("abandon", a) }
 func (s *scenario) Log(notice Notice, a *Attempt, _ string) { s.act("log "+string(notice), a) }
 func (s *scenario) End(failure Failure)                     { s.act("end", nil, string(failure)) }
 
@@ -293,4 +292,9 @@ func (s *scenario) Start(a *Attempt) {
 
 func (s *scenario) Outcome(a *Attempt, kind OutcomeKind, isError bool) {
 	s.act("outcome", a, string(kind), when(isError, "error"))
+}
+
+func (s *scenario) Abandon(a *Attempt) string {
+	s.act("abandon", a)
+	return ""
 }

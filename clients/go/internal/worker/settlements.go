@@ -81,7 +81,7 @@ func (s *settlements) ackAgain(delivery *proto.Delivery, now Now) bool {
 }
 
 func (s *settlements) nack(attempt *Attempt, nack *proto.Nack, size int) {
-	if jobType := attempt.JobType(); jobType != "" {
+	if jobType := attempt.jobType(); jobType != "" {
 		nack.Error = "[" + jobType + "] " + nack.Error
 	}
 	s.queue(attempt, Settlement{Nack: nack}, itemBytes+nackBytes+size)

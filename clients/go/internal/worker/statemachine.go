@@ -420,7 +420,7 @@ func (m *StateMachine) fail(attempt *Attempt, nack *proto.Nack, size int, now No
 	if attempt.isLastOfType && usesAttempt(nack) {
 		makePermanent(nack)
 	}
-	jobType, isDeclined := attempt.JobType(), nack.GetDecline() != nil
+	jobType, isDeclined := attempt.jobType(), nack.GetDecline() != nil
 	if nack.Abandoned || isDeclined {
 		nack.JobType = jobType
 	}
@@ -586,9 +586,9 @@ func (m *StateMachine) endGrace(attempt *Attempt, now Now) {
 	if attempt.StopReason != StopLeaseLost { // The broker accepts a late ack if nobody else has the job.
 		attempt.IsAbandoned = true
 		m.abandoned++
-		m.shell.Abandon(attempt)
+		stack := m.shell.Abandon(attempt)
 		text := fmt.Sprintf("stopped (%s): the handler ignored the stop signal, and was abandoned", attempt.StopReason)
-		m.fail(attempt, &proto.Nack{Error: text, Abandoned: true}, 0, now)
+		m.fail(attempt, &proto.Nack{Error: text, StackTrace: stack, Abandoned: true}, len(stack), now)
 	}
 }
 
