@@ -205,7 +205,8 @@ final class ScriptRunCommand extends ScriptSubcommand {
       }
       case NackVerdict.Backoff() -> members.put("action", "retry");
       case NackVerdict.DeadLetter() -> members.put("action", "dlq");
-      case NackVerdict.Snooze _ -> throw new IllegalStateException("Scripts cannot snooze");
+      case NackVerdict.Snooze _, NackVerdict.Decline _ ->
+          throw new IllegalStateException("Scripts cannot snooze or decline");
       case NackVerdict.Pause(var delayMillis, var sharedLimit, _, _) -> {
         members.put("action", "pause");
         members.put("delay_ms", delayMillis);

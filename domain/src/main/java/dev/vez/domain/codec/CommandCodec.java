@@ -121,6 +121,7 @@ public final class CommandCodec {
   private static final int DEAD_LETTER = 3;
   private static final int PAUSE = 4;
   private static final int SNOOZE = 5;
+  private static final int DECLINE = 6;
 
   // Fields of commands.
   private static final int TYPE = 1;
@@ -237,6 +238,7 @@ public final class CommandCodec {
         out.message(8, c.verdict(), CommandCodec::write).text(9, c.error());
         out.number(10, c.failedAtMillis()).number(11, RecordCodec.numberOf(c.kind()));
         out.message(12, c.report(), CommandCodec::write).text(13, c.stackTrace());
+        out.flag(14, c.isAbandoned()).text(15, c.jobType());
       }
       case ExtendLease c -> {
         start(EXTEND_LEASE, c.queue(), c.message(), out)
@@ -247,9 +249,9 @@ public final class CommandCodec {
         write(messages, start(RELEASE_LEASES, queue, out));
         out.flag(5, areExpired);
       }
-      case FailLeases(var queue, var messages, var kind, var awaitsVerdict) -> {
+      case FailLeases(var queue, var messages, var kind, var awaitsVerdict, var lostWorker) -> {
         write(messages, start(FAIL_LEASES, queue, out));
-        out.number(5, RecordCodec.numberOf(kind)).flag(6, awaitsVerdict);
+        out.number(5, RecordCodec.numberOf(kind)).flag(6, awaitsVerdict).optional(8, lostWorker);
       }
       case KeepLeases(var queue, var messages, var durationMillis, var isDisconnected) -> {
         write(messages, start(KEEP_LEASES, queue, out));
@@ -376,7 +378,9 @@ public final class CommandCodec {
               in.number(10),
               in.constant(11, FailedAttempt.Kind.values(), RecordCodec::numberOf),
               in.message(12, CommandCodec::readReport),
-              in.text(13));
+              in.text(13),
+              in.flag(14),
+              in.text(15));
       case EXTEND_LEASE ->
           new ExtendLease(
               queue(in),
@@ -391,7 +395,8 @@ public final class CommandCodec {
               queue(in),
               leased(in),
               in.constant(5, FailedAttempt.Kind.values(), RecordCodec::numberOf),
-              in.flag(6));
+              in.flag(6),
+              in.optional(8));
       case KEEP_LEASES -> new KeepLeases(queue(in), leased(in), in.number(5), in.flag(6));
       case ACK_RETURNED_MESSAGE -> readLateAck(in);
       case ATTACH_CONSUMER -> new AttachConsumer(queue(in), consumer(in), in.number(6));
@@ -643,6 +648,8 @@ public final class CommandCodec {
         out.flag(4, isFromWorker).flag(6, isMinimum);
       }
       case NackVerdict.Snooze(var delayMillis) -> out.number(TYPE, SNOOZE).number(2, delayMillis);
+      case NackVerdict.Decline(var isUnknownType) ->
+          out.number(TYPE, DECLINE).flag(2, isUnknownType);
     }
   }
 
@@ -653,6 +660,7 @@ public final class CommandCodec {
       case DEAD_LETTER -> new NackVerdict.DeadLetter();
       case PAUSE -> new NackVerdict.Pause(in.number(2), in.optional(3), in.flag(4), in.flag(6));
       case SNOOZE -> new NackVerdict.Snooze(in.number(2));
+      case DECLINE -> new NackVerdict.Decline(in.flag(2));
       default -> throw unknown();
     };
   }

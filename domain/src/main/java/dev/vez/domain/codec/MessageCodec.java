@@ -7,6 +7,7 @@ import dev.vez.domain.message.BatchCounts;
 import dev.vez.domain.message.BatchRef;
 import dev.vez.domain.message.MessageMetadata;
 import dev.vez.domain.message.MessageTraits;
+import dev.vez.domain.message.Setbacks;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -24,6 +25,9 @@ final class MessageCodec {
   private static final int RELEASED_KEY = 52;
   private static final int RUN = 54;
   private static final int LANE = 70;
+  private static final int UNKNOWN_TYPE = 80;
+  private static final int UNDECODABLE = 82;
+  private static final int LOSSES = 84;
 
   private MessageCodec() {}
 
@@ -63,6 +67,9 @@ final class MessageCodec {
           (run, fields) -> fields.text(1, run.schedule()).number(2, run.plannedMillis()));
     }
     LaneCodec.write(LANE, message.lane(), position, out);
+    Setbacks setbacks = message.setbacks();
+    out.number(UNKNOWN_TYPE, setbacks.unknownType()).number(UNDECODABLE, setbacks.undecodable());
+    out.number(LOSSES, setbacks.losses());
   }
 
   static MessageMetadata read(MessagePosition position, FieldReader in) {
@@ -86,7 +93,8 @@ final class MessageCodec {
         payloadHash,
         failuresHash,
         readTraits(in),
-        LaneCodec.readRef(LANE, position, in));
+        LaneCodec.readRef(LANE, position, in),
+        Setbacks.of(in.integer(UNKNOWN_TYPE), in.integer(UNDECODABLE), in.integer(LOSSES)));
   }
 
   private static MessageTraits readTraits(FieldReader in) {

@@ -4,7 +4,7 @@ package dev.vez.domain.message;
  * Numbers of delayed rows by kind, in a flow or a queue. The remaining delayed rows are scheduled
  * messages.
  *
- * @param retrying messages with at least one failed attempt
+ * @param retrying messages with a failed attempt, a decline or a loss
  * @param followUps follow-ups that wait for their batches
  * @param schedules recurring schedules
  * @param results kept outcomes
@@ -15,7 +15,7 @@ public record DelayedCounts(long retrying, long followUps, long schedules, long 
   /** Returns the counts after adding a row ({@code change} is 1) or removing it (-1). */
   public DelayedCounts plus(Place place, MessageMetadata message, int change) {
     return switch (place.kind()) {
-      case MESSAGE, DEAD_LETTER -> message.attempts() == 0 ? this : plus(change, 0, 0, 0);
+      case MESSAGE, DEAD_LETTER -> message.isRetry() ? plus(change, 0, 0, 0) : this;
       case FOLLOW_UP -> plus(0, change, 0, 0);
       case SCHEDULE -> plus(0, 0, change, 0);
       case RESULT -> plus(0, 0, 0, change);

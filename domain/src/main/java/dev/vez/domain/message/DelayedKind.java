@@ -10,7 +10,7 @@ public enum DelayedKind {
   /** Whether a listed row is of this kind. */
   public boolean includes(RowKind kind, MessageMetadata message) {
     return switch (kind) {
-      case MESSAGE -> this == (message.attempts() == 0 ? SCHEDULED : RETRYING);
+      case MESSAGE -> this == (message.isRetry() ? RETRYING : SCHEDULED);
       case FOLLOW_UP -> this == FOLLOW_UP;
       case SCHEDULE -> this == SCHEDULE;
       case DEAD_LETTER, RESULT -> false;

@@ -14,7 +14,7 @@ import java.util.List;
  * @param sharedLimits names of the limits that apply to it
  * @param amounts how much it takes from each of these limits, 1 to {@link LimitAmount#MAX}; empty
  *     if it takes 1 from each
- * @param attempts number of nacks and expired leases, 0 on first delivery
+ * @param attempts number of failed attempts that have counted, 0 on first delivery
  * @param publishedAtMillis wall clock in epoch milliseconds since which it can be delivered: that
  *     of the enqueue, or of the end of its first delay; only for display
  * @param payloadHash 64-bit hash of the payload, so that the payload can be removed from the digest
@@ -23,6 +23,7 @@ import java.util.List;
  *     history
  * @param traits its unique key and when it expires
  * @param lane its lane, and its position there
+ * @param setbacks its declines and losses
  */
 public record MessageMetadata(
     MessageId id,
@@ -35,7 +36,8 @@ public record MessageMetadata(
     long payloadHash,
     long failuresHash,
     MessageTraits traits,
-    LaneRef lane) {
+    LaneRef lane,
+    Setbacks setbacks) {
 
   /** Creates the metadata of a message without a lane. */
   public MessageMetadata(
@@ -60,7 +62,8 @@ public record MessageMetadata(
         payloadHash,
         failuresHash,
         traits,
-        LaneRef.NONE);
+        LaneRef.NONE,
+        Setbacks.NONE);
   }
 
   /** Creates the metadata of a message that takes 1 from each of its limits. */
@@ -110,7 +113,8 @@ public record MessageMetadata(
         newPayloadHash,
         failuresHash,
         traits,
-        LaneRef.of(lane.name(), position));
+        LaneRef.of(lane.name(), position),
+        setbacks);
   }
 
   /** Returns how much it takes from the limit with this position in {@link #sharedLimits}. */
@@ -123,14 +127,24 @@ public record MessageMetadata(
     return attempts == Integer.MAX_VALUE ? attempts : attempts + 1;
   }
 
-  /** Returns a copy with one more failed attempt. */
+  /** Returns a copy with one more failed attempt, and without setbacks. */
   public MessageMetadata withOneMoreAttempt(long newFailuresHash) {
-    return with(nextAttempt(), newFailuresHash);
+    return with(nextAttempt(), newFailuresHash, Setbacks.NONE);
   }
 
-  /** Returns a copy without failed attempts. */
+  /** Whether a delivery has failed, was declined or was lost, so that the next one is a retry. */
+  public boolean isRetry() {
+    return attempts > 0 || !setbacks.equals(Setbacks.NONE);
+  }
+
+  /** Returns a copy with other setbacks. */
+  public MessageMetadata with(Setbacks newSetbacks) {
+    return with(attempts, failuresHash, newSetbacks);
+  }
+
+  /** Returns a copy without failed attempts and setbacks. */
   public MessageMetadata withoutAttempts() {
-    return with(0, 0);
+    return with(0, 0, Setbacks.NONE);
   }
 
   /** Returns a copy with another weight, other shared limits and their amounts. */
@@ -147,7 +161,8 @@ public record MessageMetadata(
         payloadHash,
         failuresHash,
         traits,
-        lane);
+        lane,
+        setbacks);
   }
 
   /** Returns a copy with other traits and another publish time. */
@@ -163,7 +178,8 @@ public record MessageMetadata(
         payloadHash,
         failuresHash,
         newTraits,
-        lane);
+        lane,
+        setbacks);
   }
 
   /** Returns a copy with another lane, or with none if the name is empty. */
@@ -179,7 +195,8 @@ public record MessageMetadata(
         payloadHash,
         failuresHash,
         traits,
-        LaneRef.of(name, position));
+        LaneRef.of(name, position),
+        setbacks);
   }
 
   /** Returns a copy with another position in its lane, or itself if it has no lane. */
@@ -187,7 +204,7 @@ public record MessageMetadata(
     return lane.name().isEmpty() ? this : inLane(lane.name(), position);
   }
 
-  private MessageMetadata with(int newAttempts, long newFailuresHash) {
+  private MessageMetadata with(int newAttempts, long newFailuresHash, Setbacks newSetbacks) {
     return new MessageMetadata(
         id,
         published,
@@ -199,6 +216,7 @@ public record MessageMetadata(
         payloadHash,
         newFailuresHash,
         traits,
-        lane);
+        lane,
+        newSetbacks);
   }
 }

@@ -307,7 +307,7 @@ class SharedLimitsTest {
     for (int round = 1; round <= 30; round++) { // The group allows 20 attempts.
       for (Deliver each : failing) {
         assertThat(dead.outcome(nack(each, new NackVerdict.Pause(1_000, null))))
-            .isEqualTo(new NackMessage.Paused(round));
+            .isEqualTo(new NackMessage.Paused(round, true));
       }
       assertThat(dead.takeDelivered()).as("nothing is tried during the pause").isEmpty();
       dead.tickAfter(SECOND);
@@ -324,7 +324,7 @@ class SharedLimitsTest {
     group.apply(group.throttled(QUEUE, "a", 1, 1, "llm"));
     Deliver refused = group.takeDelivered().getFirst();
     assertThat(group.outcome(nack(refused, new NackVerdict.Pause(3_000, "llm"))))
-        .isEqualTo(new NackMessage.Paused(0));
+        .isEqualTo(new NackMessage.Paused(0, false));
     group.apply(group.throttled(QUEUE, "b", 1, 1, "llm"), group.publish("c"));
     assertThat(group.takeDeliveredKeys())
         .as("other messages are not affected")
@@ -361,7 +361,7 @@ class SharedLimitsTest {
     return running.takeDelivered().stream()
         .map(each -> nack(each, pause(each)))
         .map(running::outcome)
-        .filter(new NackMessage.Paused(0)::equals)
+        .filter(new NackMessage.Paused(0, false)::equals)
         .count();
   }
 

@@ -13,6 +13,8 @@ import dev.vez.domain.id.QueueId;
 import dev.vez.domain.message.FailedAttempt;
 import dev.vez.domain.message.LeasedMessage;
 import dev.vez.engine.group.InternalCommand;
+import dev.vez.ports.delivery.ConsumerIdentity;
+import dev.vez.ports.delivery.SubscribeRequest;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -23,8 +25,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Runs the effects of deadlines that have passed. For a message that was not settled in time, it
- * decides whether the attempt counts as failed. Verdicts of scripts and due schedules go to the
- * {@link HookEffectHandler}.
+ * decides whether that counts as a failed attempt, as a loss, or not at all. Verdicts of scripts
+ * and due schedules go to the {@link HookEffectHandler}.
  */
 final class DeadlineEffectRunner {
 
@@ -89,10 +91,12 @@ final class DeadlineEffectRunner {
       return null;
     }
     if (overdue.isDisconnected()) {
-      return new Decision(queue, FailedAttempt.Kind.DISCONNECTED, 0);
+      // Only consumers that count losses keep their jobs after a disconnect.
+      return new Decision(
+          queue, FailedAttempt.Kind.DISCONNECTED, holder == null ? "" : nameOf(holder), 0);
     }
     if (holder == null) {
-      return new Decision(queue, null, 0); // The consumer of an earlier leader did not reconnect.
+      return Decision.notFailed(queue, 0); // The consumer of an earlier leader did not reconnect.
     }
     ConsumerProgress progress = holder.progress();
     long leftMillis =
@@ -100,10 +104,18 @@ final class DeadlineEffectRunner {
             ? TimeUnit.MICROSECONDS.toMillis(progress.leftMicros(lease, logTimeMicros))
             : 0;
     if (leftMillis > 0) {
-      return new Decision(queue, null, leftMillis);
+      return Decision.notFailed(queue, leftMillis);
     }
-    return new Decision(
-        queue, progress.hasStartedExpired(lease) ? FailedAttempt.Kind.EXPIRED : null, 0);
+    if (!progress.hasStartedExpired(lease)) {
+      return Decision.notFailed(queue, 0);
+    }
+    boolean isLoss = holder.subscription().request().atEnd() == SubscribeRequest.AtEnd.RELEASE;
+    return new Decision(queue, FailedAttempt.Kind.EXPIRED, isLoss ? nameOf(holder) : null, 0);
+  }
+
+  private static String nameOf(ConsumerSession holder) {
+    ConsumerIdentity worker = holder.consumer();
+    return worker.name().isEmpty() ? worker.address() : worker.name();
   }
 
   private void propose(Decision decision, List<LeasedMessage> messages) {
@@ -111,7 +123,9 @@ final class DeadlineEffectRunner {
     FailedAttempt.Kind failure = decision.failure();
     Command command;
     if (failure != null) {
-      command = new FailLeases(queue, messages, failure, hookEffects.hasScript(queue));
+      command =
+          new FailLeases(
+              queue, messages, failure, hookEffects.hasScript(queue), decision.lostWorker());
     } else if (decision.keepMillis() > 0) {
       command = new KeepLeases(queue, messages, decision.keepMillis(), /* isDisconnected= */ false);
     } else {
@@ -125,9 +139,19 @@ final class DeadlineEffectRunner {
    * counted if there is neither a failure nor more time.
    *
    * @param failure how the attempt has failed, or null
+   * @param lostWorker the worker if the failure counts as a loss, otherwise null
    * @param keepMillis how much more time the consumer gets, or 0
    */
-  private record Decision(QueueId queue, FailedAttempt.@Nullable Kind failure, long keepMillis) {}
+  private record Decision(
+      QueueId queue,
+      FailedAttempt.@Nullable Kind failure,
+      @Nullable String lostWorker,
+      long keepMillis) {
+
+    static Decision notFailed(QueueId queue, long keepMillis) {
+      return new Decision(queue, null, null, keepMillis);
+    }
+  }
 
   /** If the answer is lost in a leader change, the state machine asks the next leader. */
   private record Answer(Command command, int messages) implements InternalCommand {}

@@ -47,13 +47,13 @@ final class ReturnedMessages {
     for (Mutation mutation : applied.mutations()) {
       if (mutation instanceof Mutation.Put(StateRecord record, _)) {
         if (record instanceof MessageRecord(var queue, var tenant, var position, var message)
-            && (isReleasing || message.attempts() > 0)) {
+            && (isReleasing || message.isRetry())) {
           put(entry, pending(queue, tenant, position, message));
         } else if (record instanceof LaneMessageRecord(var queue, var tenant, var message)
-            && (isReleasing || message.attempts() > 0)) {
+            && (isReleasing || message.isRetry())) {
           put(entry, pending(queue, tenant, message.lane().position(), message));
         } else if (record instanceof DelayedMessageRecord delayed
-            && delayed.message().attempts() > 0
+            && delayed.message().isRetry()
             && delayed.kind().becomesPending()) {
           put(
               entry,

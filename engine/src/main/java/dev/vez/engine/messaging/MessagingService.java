@@ -362,7 +362,9 @@ public final class MessagingService implements Messaging, HookEffectHandler {
             clock.wallMillis(),
             FailedAttempt.Kind.NACKED,
             nack.report(),
-            Utf8.cut(nack.stackTrace(), NackMessage.STACK_TRACE_BYTES_MAX));
+            Utf8.cut(nack.stackTrace(), NackMessage.STACK_TRACE_BYTES_MAX),
+            nack.isAbandoned(),
+            Utf8.cut(nack.jobType(), NackMessage.JOB_TYPE_BYTES_MAX));
     return verdict == null
         ? nackWithScript(queue, command)
         : submitted(new PendingSettlement.Nack(queue, command));

@@ -293,6 +293,7 @@ abstract class PendingSettlement<T> extends PendingRequest<T> {
       return COMMAND_BYTES
           + command.error().length()
           + command.stackTrace().length()
+          + command.jobType().length()
           + sizeOf(command.report())
           + limitBytes;
     }
@@ -300,12 +301,12 @@ abstract class PendingSettlement<T> extends PendingRequest<T> {
     @Override
     public void answered(CommandOutcome outcome) {
       switch ((NackMessage.Outcome) outcome) {
-        case NackMessage.Retried _,
-            NackMessage.Snoozed _,
-            NackMessage.Paused _,
-            NackMessage.DeadLettered _,
-            NackMessage.Dropped _ ->
-            accept(Settled.APPLIED);
+        case NackMessage.Retried _ -> accept(Settled.RETRYING);
+        case NackMessage.Snoozed _, NackMessage.Declined _ -> accept(Settled.POSTPONED);
+        case NackMessage.Paused(_, var isCounted) ->
+            accept(isCounted ? Settled.RETRYING : Settled.POSTPONED);
+        case NackMessage.DeadLettered _ -> accept(Settled.DEAD);
+        case NackMessage.Dropped _ -> accept(Settled.DROPPED);
         case NackMessage.UnknownLimit(var limit) -> refused(Verdicts.unknownLimit(limit));
         case CommandOutcome.LeaseNotFound() -> refused(leaseNotFound(command.message()));
         case CommandOutcome.LeaseLost _ -> refused(leaseLost(command.message()));

@@ -27,7 +27,7 @@ final class Verdicts {
     return switch (verdict) {
       case Verdict.RetryAfter(var millis, _) -> duration("retry_after.delay_ms", millis);
       case Verdict.Snooze(var millis) -> duration("snooze.delay_ms", millis);
-      case Verdict.Permanent() -> null;
+      case Verdict.Permanent _, Verdict.Decline _ -> null;
       case Verdict.Pause(var millis, var limit, _) ->
           Utf8.sizeOf(limit) > limits.nameBytesMax()
               ? unknownLimit(Utf8.cut(limit, limits.nameBytesMax()) + "...")
@@ -60,6 +60,7 @@ final class Verdicts {
       case Verdict.RetryAfter(var millis, var isMinimum) ->
           new NackVerdict.Retry(millis, isMinimum);
       case Verdict.Snooze(var millis) -> new NackVerdict.Snooze(Math.max(WAIT_MILLIS_MIN, millis));
+      case Verdict.Decline(var isUnknownType) -> new NackVerdict.Decline(isUnknownType);
       case Verdict.Permanent() -> new NackVerdict.DeadLetter();
       case Verdict.Pause(var millis, var limit, var isMinimum) when limit.isEmpty() ->
           new NackVerdict.Pause(

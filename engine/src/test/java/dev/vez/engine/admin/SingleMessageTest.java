@@ -304,7 +304,9 @@ class SingleMessageTest {
             error,
             WorkReport.NONE,
             verdict,
-            stackTrace);
+            stackTrace,
+            false,
+            "");
     node.accepted(node.services().messaging().settle(SettleInput.of(QUEUE, nack)));
   }
 

@@ -506,10 +506,11 @@ class ClusterTest {
 
     cluster.lead(leader % 3 + 1);
     assertThat(answers)
-        .allSatisfy(
-            answer ->
-                assertThat(cluster.accepted(answer))
-                    .containsExactly(Result.accepted(Settled.APPLIED)));
+        .flatMap(cluster::accepted)
+        .containsExactly(
+            Result.accepted(Settled.APPLIED),
+            Result.accepted(Settled.RETRYING),
+            Result.accepted(Settled.APPLIED));
   }
 
   @Test

@@ -26,6 +26,7 @@ import org.junit.jupiter.api.Test;
 class WorkerLeasesTest {
 
   private static final long VISIBILITY_MILLIS = 30_000;
+  private static final long FIRST_LOSS_MILLIS = 2_000;
   private static final long GRACE_MILLIS = 500;
   private static final long RECONNECT_MILLIS = 10_000;
 
@@ -120,9 +121,10 @@ class WorkerLeasesTest {
     publish(1);
     subscribe(2, sink);
     expire();
-    expire();
+    node.scheduler.advanceMillis(FIRST_LOSS_MILLIS);
     Delivery second = sink.deliveries().getLast();
-    assertThat(second.message().attempts()).isEqualTo(1);
+    assertThat(second.message().setbacks().losses()).isEqualTo(1);
+    node.scheduler.runUntil(() -> node.summary("jobs").leased() == 0);
 
     assertThat(node.await(node.ack(second))).isEqualTo(Result.accepted(Settled.APPLIED));
 
@@ -138,6 +140,7 @@ class WorkerLeasesTest {
     expire();
     RecordingSink other = new RecordingSink().handingOver();
     subscribe(1, other);
+    node.scheduler.advanceMillis(FIRST_LOSS_MILLIS);
     assertThat(other.deliveries()).hasSize(1);
 
     assertThat(node.rejected(node.ack(sink.deliveries().getFirst())))
@@ -233,7 +236,7 @@ class WorkerLeasesTest {
 
   /** A job that blocks the event loop of its worker also keeps it from connecting again. */
   @Test
-  void shouldCountAFailedAttemptAtTheDeadlineIfTheWorkerDoesNotReturn() {
+  void shouldCountALossAtTheDeadlineIfTheWorkerDoesNotReturn() {
     publish(2);
     Subscription broken = subscribe(3, sink);
     broken.disconnected();
@@ -246,9 +249,11 @@ class WorkerLeasesTest {
     assertThat(next.deliveries()).hasSize(1);
 
     node.scheduler.advanceMillis(200);
+    assertThat(node.summary("jobs").leased()).isZero();
+    node.scheduler.advanceMillis(FIRST_LOSS_MILLIS);
 
     assertThat(next.deliveries())
-        .extracting(each -> each.message().attempts())
+        .extracting(each -> each.message().setbacks().losses())
         .containsExactly(0, 1);
   }
 
@@ -329,14 +334,15 @@ class WorkerLeasesTest {
 
   /** A worker that takes longer than its lease, and does not extend it. */
   @Test
-  void shouldCountEachExpiredAttemptOfASlowWorker() {
+  void shouldCountEachExpiredLeaseOfASlowWorkerAsALoss() {
     publish(1);
     Subscription subscription = subscribe(10, sink);
-    for (int attempt = 0; attempt < 3; attempt++) {
+    for (int losses = 0; losses < 3; losses++) {
       Delivery job = sink.deliveries().getLast();
-      assertThat(job.message().attempts()).isEqualTo(attempt);
+      assertThat(job.message().attempts()).isZero();
+      assertThat(job.message().setbacks().losses()).isEqualTo(losses);
       subscription.started(job.lease());
-      node.scheduler.advanceMillis(VISIBILITY_MILLIS + 10_000);
+      node.scheduler.runUntil(() -> !sink.deliveries().getLast().equals(job));
     }
     assertThat(sink.deliveries()).hasSize(4);
   }

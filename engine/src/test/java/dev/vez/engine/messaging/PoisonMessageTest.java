@@ -7,6 +7,7 @@ import dev.vez.domain.command.NackVerdict;
 import dev.vez.domain.id.LeaseId;
 import dev.vez.domain.message.FailedAttempt;
 import dev.vez.domain.message.LeasedMessage;
+import dev.vez.domain.message.Setbacks;
 import dev.vez.engine.RecordingSink;
 import dev.vez.engine.TestNode;
 import dev.vez.ports.api.NewQueue;
@@ -35,10 +36,12 @@ class PoisonMessageTest {
 
   private static final String SCRIPT = "on failure";
   private static final long VISIBILITY_MILLIS = 30_000;
-  private static final int DEFAULT_LIMIT = 20;
 
-  /** How long a consumer keeps the messages that it works on after its connection broke. */
-  private static final long RECONNECT_MILLIS = VISIBILITY_MILLIS + 100;
+  /**
+   * How long a consumer keeps the messages that it works on after its connection broke, plus the
+   * longest delay after a first loss.
+   */
+  private static final long RECONNECT_MILLIS = VISIBILITY_MILLIS + 2_100;
 
   private static final long RETRY_MILLIS_MAX = 600_000;
 
@@ -56,7 +59,7 @@ class PoisonMessageTest {
     consumer.started(first.get(2).lease());
     disconnect(consumer);
 
-    assertThat(attempts()).isEqualTo(Map.of("b", 1, "c", 1, "d", 0, "e", 0));
+    assertThat(counted()).isEqualTo(Map.of("b", 1, "c", 1, "d", 0, "e", 0));
   }
 
   @Test
@@ -68,7 +71,7 @@ class PoisonMessageTest {
 
     disconnect(consumer);
 
-    assertThat(attempts()).isEqualTo(Map.of("a", 1, "c", 1, "d", 0));
+    assertThat(counted()).isEqualTo(Map.of("a", 1, "c", 1, "d", 0));
   }
 
   /** The broker takes "d" back at once. This must not look as if the consumer had settled it. */
@@ -83,7 +86,7 @@ class PoisonMessageTest {
     disconnect(consumer);
     node.scheduler.advanceMillis(VISIBILITY_MILLIS);
 
-    assertThat(attempts()).isEqualTo(Map.of("a", 1, "b", 0, "c", 0, "d", 0));
+    assertThat(counted()).isEqualTo(Map.of("a", 1, "b", 0, "c", 0, "d", 0));
   }
 
   /** For example of an earlier stream, before the queue was deleted and created again. */
@@ -104,7 +107,7 @@ class PoisonMessageTest {
     }
     disconnect(consumer);
 
-    assertThat(attempts()).isEqualTo(Map.of("a", 1, "b", 0, "c", 0));
+    assertThat(counted()).isEqualTo(Map.of("a", 1, "b", 0, "c", 0));
   }
 
   /** The client reports on its new stream that its handler still works on the old delivery. */
@@ -121,7 +124,7 @@ class PoisonMessageTest {
     Subscription reopened = subscribe(second, AtEnd.RELEASE);
     reopened.started(old);
     disconnect(reopened);
-    assertThat(attempts()).isEqualTo(Map.of("a", 1, "b", 0, "c", 0));
+    assertThat(counted()).isEqualTo(Map.of("a", 1, "b", 0, "c", 0));
 
     RecordingSink third = new RecordingSink().handingOver();
     Subscription last = subscribe(third, AtEnd.RELEASE);
@@ -133,7 +136,7 @@ class PoisonMessageTest {
             .orElseThrow()
             .lease());
     disconnect(last);
-    assertThat(attempts()).isEqualTo(Map.of("a", 1, "b", 1, "c", 0));
+    assertThat(counted()).isEqualTo(Map.of("a", 1, "b", 1, "c", 0));
   }
 
   /** The settlement and the end of the connection may arrive together. */
@@ -147,7 +150,7 @@ class PoisonMessageTest {
     var _ = consumer.settle(acking(sink.deliveries().get(0)));
     disconnect(consumer);
 
-    assertThat(attempts()).isEqualTo(Map.of("b", 0));
+    assertThat(counted()).isEqualTo(Map.of("b", 0));
   }
 
   /** A consumer of another node reports its broken connection, and then closes the stream. */
@@ -163,7 +166,7 @@ class PoisonMessageTest {
     consumer.close();
     node.scheduler.advanceMillis(RECONNECT_MILLIS);
 
-    assertThat(attempts()).isEqualTo(Map.of("b", 1, "c", 0));
+    assertThat(counted()).isEqualTo(Map.of("b", 1, "c", 0));
   }
 
   @Test
@@ -174,7 +177,7 @@ class PoisonMessageTest {
     consumer.started(sink.deliveries().get(1).lease());
     consumer.close();
     node.scheduler.runReady();
-    assertThat(attempts()).isEqualTo(Map.of("a", 0, "b", 0));
+    assertThat(counted()).isEqualTo(Map.of("a", 0, "b", 0));
 
     // The consumer has started both again, and its process ends while the broker is down.
     RecordingSink again = new RecordingSink().handingOver();
@@ -184,7 +187,7 @@ class PoisonMessageTest {
     node.start();
 
     node.scheduler.advanceMillis(2 * VISIBILITY_MILLIS);
-    assertThat(attempts()).isEqualTo(Map.of("a", 0, "b", 0));
+    assertThat(counted()).isEqualTo(Map.of("a", 0, "b", 0));
   }
 
   @Test
@@ -198,7 +201,7 @@ class PoisonMessageTest {
 
     node.scheduler.advanceMillis(VISIBILITY_MILLIS + 1_000);
 
-    assertThat(attempts()).isEqualTo(Map.of("b", 1, "c", 0, "d", 0));
+    assertThat(counted()).isEqualTo(Map.of("b", 1, "c", 0, "d", 0));
   }
 
   @Test
@@ -233,7 +236,7 @@ class PoisonMessageTest {
 
     node.scheduler.advanceMillis(VISIBILITY_MILLIS + 1_000);
 
-    assertThat(attempts()).isEqualTo(Map.of("a", 0, "b", 0));
+    assertThat(counted()).isEqualTo(Map.of("a", 0, "b", 0));
   }
 
   @Test
@@ -256,7 +259,7 @@ class PoisonMessageTest {
           crashes++;
           break;
         }
-        assertThat(next.message().attempts()).isZero();
+        assertThat(next.message().isRetry()).isFalse();
         processed.merge(body(next), 1, Integer::sum);
         settle(consumer, next);
       }
@@ -264,13 +267,13 @@ class PoisonMessageTest {
       node.scheduler.advanceMillis(RETRY_MILLIS_MAX);
     }
 
-    assertThat(crashes).isEqualTo(DEFAULT_LIMIT);
+    assertThat(crashes).isEqualTo(Setbacks.LOSSES_MAX);
     assertThat(processed).hasSize(999);
     assertThat(node.summary("orders.dlq").depth()).isOne();
   }
 
   @Test
-  void shouldLetTheScriptDecideAfterABrokenConnection() {
+  void shouldNotRunTheScriptAfterALoss() {
     createQueueWithScript(new NackVerdict.DeadLetter());
     RecordingSink sink = new RecordingSink().handingOver();
     node.published("judged", "m");
@@ -280,11 +283,8 @@ class PoisonMessageTest {
 
     disconnect(consumer);
 
-    assertThat(seen)
-        .extracting(
-            FailureHook.Input::reason, FailureHook.Input::error, FailureHook.Input::attempts)
-        .containsExactly(tuple(FailedAttempt.Kind.DISCONNECTED, "", 1));
-    assertThat(node.summary("judged.dlq").depth()).isOne();
+    assertThat(seen).isEmpty();
+    assertThat(node.summary("judged").depth()).isOne();
   }
 
   /** Otherwise the virtual time would stand still, because there would always be another entry. */
@@ -295,8 +295,7 @@ class PoisonMessageTest {
     node.published("judged", "m");
     Subscription consumer =
         node.subscribe(
-            new SubscribeRequest("judged", 10, 0, AtEnd.RELEASE),
-            new RecordingSink().handingOver());
+            new SubscribeRequest("judged", 10, 0, AtEnd.KEEP), new RecordingSink().handingOver());
     node.scheduler.runReady();
     node.process().pause("hooks-0");
     node.process().pause("hooks-1");
@@ -389,15 +388,19 @@ class PoisonMessageTest {
         true);
   }
 
-  /** Failed attempts of the pending messages. */
-  private Map<String, Integer> attempts() {
+  /** Failed attempts and losses of the pending messages. */
+  private Map<String, Integer> counted() {
     RecordingSink sink = new RecordingSink().handingOver();
     Subscription reader = subscribe(sink, AtEnd.RELEASE);
-    Map<String, Integer> attempts = new HashMap<>();
-    sink.deliveries().forEach(each -> attempts.put(body(each), each.message().attempts()));
+    Map<String, Integer> counts = new HashMap<>();
+    sink.deliveries()
+        .forEach(
+            each ->
+                counts.put(
+                    body(each), each.message().attempts() + each.message().setbacks().losses()));
     reader.close();
     node.scheduler.runReady();
-    return attempts;
+    return counts;
   }
 
   private static String body(Delivery delivery) {

@@ -29,6 +29,9 @@ import org.junit.jupiter.params.provider.MethodSource;
 class VerdictsTest {
 
   private static final Result<Settled> SETTLED = Result.accepted(Settled.APPLIED);
+  private static final Result<Settled> RETRYING = Result.accepted(Settled.RETRYING);
+  private static final Result<Settled> POSTPONED = Result.accepted(Settled.POSTPONED);
+  private static final Result<Settled> DEAD = Result.accepted(Settled.DEAD);
   private static final long WEEK_MILLIS = 604_800_000;
   private static final NewQueue QUEUE = new NewQueue("q", "limited", "retry", 30_000);
 
@@ -56,7 +59,7 @@ class VerdictsTest {
       NewQueue queue, Verdict verdict, long millis, int attempts) {
     Delivery first = start(queue);
 
-    assertThat(settle(nack(first, verdict))).containsExactly(SETTLED);
+    assertThat(settle(nack(first, verdict))).containsExactly(attempts == 0 ? POSTPONED : RETRYING);
     node.scheduler.advanceMillis(millis - 100);
     assertThat(sink.deliveries()).hasSize(1);
     node.scheduler.advanceMillis(200);
@@ -86,7 +89,9 @@ class VerdictsTest {
       var _ = settle(nack(sink.deliveries().getLast(), new Verdict.RetryAfter(0)));
     }
 
-    assertThat(settle(nack(sink.deliveries().getLast(), verdict))).containsExactly(SETTLED);
+    assertThat(settle(nack(sink.deliveries().getLast(), verdict)))
+        .singleElement()
+        .isIn(RETRYING, POSTPONED);
 
     node.scheduler.advanceMillis(least - 100);
     assertThat(sink.deliveries()).hasSize(4);
@@ -98,7 +103,7 @@ class VerdictsTest {
   void shouldMoveAPermanentFailureToTheDeadLetterQueueAtOnce() {
     Delivery first = start(QUEUE);
 
-    assertThat(settle(nack(first, new Verdict.Permanent()))).containsExactly(SETTLED);
+    assertThat(settle(nack(first, new Verdict.Permanent()))).containsExactly(DEAD);
 
     assertThat(node.summary("q").depth()).isZero();
     assertThat(node.summary("q.dlq").depth()).isEqualTo(1);
@@ -116,7 +121,7 @@ class VerdictsTest {
   void shouldAnnounceTheLastAttempt() {
     Delivery delivery = start(QUEUE);
     while (!delivery.isLastAttempt()) {
-      assertThat(settle(nack(delivery, new Verdict.RetryAfter(0)))).containsExactly(SETTLED);
+      assertThat(settle(nack(delivery, new Verdict.RetryAfter(0)))).containsExactly(RETRYING);
       delivery = sink.deliveries().getLast();
     }
     assertThat(sink.deliveries()).hasSize(20);
@@ -157,10 +162,10 @@ class VerdictsTest {
               assertThat(invalid.field()).isEqualTo(field);
               assertThat(invalid.problem()).contains(expected).hasSizeLessThan(2_000);
             });
-    assertThat(results).endsWith(SETTLED, SETTLED);
+    assertThat(results).endsWith(DEAD, SETTLED);
     assertThat(settle(new Settlement.Nack(leased(first), "")))
         .as("the worker still has the lease")
-        .containsExactly(SETTLED);
+        .containsExactly(RETRYING);
     assertThat(seenByScript).extracting(FailureHook.Input::attempts).containsExactly(1);
   }
 

@@ -56,18 +56,22 @@ public sealed interface Settlement {
    * @param report what the consumer reports about its work
    * @param verdict what the failure means; null to leave that to the queue
    * @param stackTrace where the error occurred, or empty
+   * @param isAbandoned whether the handler has ignored its stop signal, and still runs
+   * @param jobType the type of a declined or abandoned job, for operators; may be empty
    */
   record Nack(
       LeasedMessage message,
       String error,
       WorkReport report,
       @Nullable Verdict verdict,
-      String stackTrace)
+      String stackTrace,
+      boolean isAbandoned,
+      String jobType)
       implements Settlement {
 
-    /** A nack without a stack trace. */
+    /** A nack without a stack trace or a job type, whose handler has returned. */
     public Nack(LeasedMessage message, String error, WorkReport report, @Nullable Verdict verdict) {
-      this(message, error, report, verdict, "");
+      this(message, error, report, verdict, "", false, "");
     }
 
     /** A nack without a report or a verdict. */

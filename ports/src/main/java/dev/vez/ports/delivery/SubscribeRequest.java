@@ -19,7 +19,10 @@ public record SubscribeRequest(String queue, long credit, int maxInFlight, AtEnd
 
   /** What happens to leased messages when their subscription ends. */
   public enum AtEnd {
-    /** They return to their old positions immediately. */
+    /**
+     * They return to their old positions immediately. Such a consumer extends its leases and nacks
+     * its failures, so a started job whose lease expires counts a loss instead of an attempt.
+     */
     RELEASE,
     /** They remain leased until their deadlines, and can still be settled by other requests. */
     KEEP

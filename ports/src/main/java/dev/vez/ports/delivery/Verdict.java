@@ -22,6 +22,14 @@ public sealed interface Verdict {
   /** Delivers the message again after a delay of at least a second. The attempt does not count. */
   record Snooze(long delayMillis) implements Verdict {}
 
+  /**
+   * Offers the job to other workers, because this one cannot run it. The attempt does not count.
+   *
+   * @param isUnknownType true if the worker has no handler for the type, false if it cannot decode
+   *     the payload
+   */
+  record Decline(boolean isUnknownType) implements Verdict {}
+
   /** Makes the message a dead letter. */
   record Permanent() implements Verdict {}
 

@@ -354,7 +354,7 @@ final class LeaseAudit {
     return switch (verdict) {
       case Verdict.RetryAfter(var millis, _) -> millis <= VERDICT_MILLIS_MAX;
       case Verdict.Snooze(var millis) -> millis <= VERDICT_MILLIS_MAX;
-      case Verdict.Permanent() -> true;
+      case Verdict.Permanent _, Verdict.Decline _ -> true;
       case Verdict.Pause(var millis, var limit, _) ->
           millis <= VERDICT_MILLIS_MAX
               && (limit.isEmpty()
@@ -371,6 +371,7 @@ final class LeaseAudit {
         lease.isExcused = true;
         lease.retryMicros = calledAtMicros + millis(Math.max(1_000, delay));
       }
+      case Verdict.Decline _ -> lease.isExcused = true;
       case Verdict.Permanent() -> lease.isDeadLetter = true;
       case Verdict.Pause(var duration, var limit, _) when limit.isEmpty() ->
           lease.retryMicros = calledAtMicros + millis(Math.max(1_000, duration));

@@ -374,6 +374,7 @@ final class LaneRules {
             switch (nack.verdict()) {
               case NackVerdict.Retry retry -> retry.delayMillis();
               case NackVerdict.Snooze snooze -> snooze.delayMillis();
+              case NackVerdict.Decline _ -> 600_000;
               case NackVerdict.Pause pause -> pause.delayMillis();
               case NackVerdict.Backoff _, NackVerdict.DeadLetter _ -> 0;
             };

@@ -999,7 +999,8 @@ final class MessageLedger {
       case NackVerdict.Retry(long delayMillis, _) -> judgeRetry(before, now, delayMillis);
       case NackVerdict.Backoff() ->
           judgeRetry(before, now, FailurePlan.NO_SCRIPT.delayMillisMin(now.attempts()));
-      case NackVerdict.Snooze _ -> misstep(Invariant.ATTEMPTS_ONLY_GROW, before, now);
+      case NackVerdict.Snooze _, NackVerdict.Decline _ ->
+          misstep(Invariant.ATTEMPTS_ONLY_GROW, before, now);
       case NackVerdict.Pause(long delayMillis, var limit, boolean isFromWorker, _) -> {
         if (isFromWorker && limit != null && !stops.mayBeStopped(before)) {
           misstep(Invariant.ATTEMPTS_ONLY_GROW, before, now);

@@ -79,6 +79,7 @@ abstract class DeliveryStream<Q, A> extends StreamCall<Q, A> implements Delivery
           .setTimed(delivery.isTimed())
           .setLastAttempt(delivery.isLastAttempt())
           .setMaxAttempts(delivery.maxAttempts())
+          .setLosses(delivery.message().setbacks().losses())
           .setUniqueKey(delivery.uniqueKey())
           .setKeepsResult(delivery.message().traits().keepMillis() > 0)
           .setProgress(WireTypes.shared(delivery.progress()))

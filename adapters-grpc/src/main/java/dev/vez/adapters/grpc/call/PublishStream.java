@@ -51,7 +51,8 @@ public final class PublishStream extends StreamCall<PublishRequest, PublishRespo
   private final int maxPublishBytes;
   private final long origin;
   private final PublishSequence stream = new PublishSequence();
-  private final UnansweredRequests<PublishedMessage> requests = new UnansweredRequests<>(this);
+  private final UnansweredRequests<Long, PublishedMessage> requests =
+      new UnansweredRequests<>(this);
 
   /** Whether to read the next request as soon as the client reads its responses. */
   private final AtomicBoolean isReadDue = new AtomicBoolean();
@@ -120,7 +121,7 @@ public final class PublishStream extends StreamCall<PublishRequest, PublishRespo
   }
 
   private void take(Understood<PublishRequest> arrived) {
-    UnansweredRequests.Request<PublishedMessage> unanswered;
+    UnansweredRequests.Request<Long, PublishedMessage> unanswered;
     synchronized (this) {
       if (isEnding()) {
         return;

@@ -41,7 +41,8 @@ public final class SubscribeStream extends DeliveryStream<SubscribeRequest, Subs
   /** Maximum number of deliveries in a response. */
   private static final int RESPONSE_DELIVERIES = 256;
 
-  private final UnansweredRequests<Settled> settling = new UnansweredRequests<>(this);
+  private final UnansweredRequests<SettleCodec.Outline, Settled> settling =
+      new UnansweredRequests<>(this);
   private final int maxPublishBytes;
 
   /** Stop notices that wait for the transport, or for their deliveries. At most one per lease. */
@@ -158,7 +159,7 @@ public final class SubscribeStream extends DeliveryStream<SubscribeRequest, Subs
     }
     SettleRequest settle = arrived.request().getSettle();
     settling.execute(
-        settling.add(settle.getSequence(), arrived),
+        settling.add(SettleCodec.Outline.of(settle), arrived),
         () ->
             Result.flatten(
                 SettleCodec.input(opened, settle, arrived.encoded(), /* isFromStream= */ true)
@@ -190,7 +191,7 @@ public final class SubscribeStream extends DeliveryStream<SubscribeRequest, Subs
       while (isMore) {
         isMore =
             settling.answerNext(
-                (sequence, result) -> response.addSettled(SettleCodec.response(sequence, result)));
+                (outline, result) -> response.addSettled(SettleCodec.response(outline, result)));
       }
       addStops(response);
       LeaseId last = isEnding() ? null : addDeliveries(current, response);

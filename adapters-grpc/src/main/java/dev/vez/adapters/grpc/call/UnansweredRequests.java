@@ -14,32 +14,33 @@ import org.jspecify.annotations.Nullable;
  * client is charged for each request until then. The stream reads one request at a time, after the
  * engine has accepted the previous one, so it stops reading when the client runs out of memory.
  *
+ * @param <O> outline of a request: what its response needs to know, such as its sequence number
  * @param <R> result of each message in a request
  */
-final class UnansweredRequests<R> {
+final class UnansweredRequests<O, R> {
 
   /** A request that is not answered yet. Does not retain its messages. */
-  static final class Request<R> {
+  static final class Request<O, R> {
 
-    private final long sequence;
+    private final O outline;
     private long bytes;
     private volatile @Nullable Result<List<Result<R>>> result;
 
-    private Request(long sequence, long bytes) {
-      this.sequence = sequence;
+    private Request(O outline, long bytes) {
+      this.outline = outline;
       this.bytes = bytes;
     }
   }
 
   /** Sends the answer to a request. */
   @FunctionalInterface
-  interface Sender<R> {
-    void send(long sequence, Result<List<Result<R>>> result);
+  interface Sender<O, R> {
+    void send(O outline, Result<List<Result<R>>> result);
   }
 
   private final StreamCall<?, ?> stream;
   private final ClientMemory memory;
-  private final ConcurrentLinkedQueue<Request<R>> requests = new ConcurrentLinkedQueue<>();
+  private final ConcurrentLinkedQueue<Request<O, R>> requests = new ConcurrentLinkedQueue<>();
 
   UnansweredRequests(StreamCall<?, ?> stream) {
     this.stream = stream;
@@ -47,14 +48,15 @@ final class UnansweredRequests<R> {
   }
 
   /** Adds a request, which must be executed next. */
-  Request<R> add(long sequence, Understood<?> arrived) {
-    Request<R> request = new Request<>(sequence, arrived.size());
+  Request<O, R> add(O outline, Understood<?> arrived) {
+    Request<O, R> request = new Request<>(outline, arrived.size());
     requests.add(request);
     return request;
   }
 
   /** Executes a request as soon as there is memory for it, and then reads the next one. */
-  void execute(Request<R> request, Supplier<CompletionStage<Result<List<Result<R>>>>> operation) {
+  void execute(
+      Request<O, R> request, Supplier<CompletionStage<Result<List<Result<R>>>>> operation) {
     if (!memory.enter(request.bytes, () -> start(request, operation))) {
       request.bytes = 0;
       answer(request, Result.rejected(memory.exceeded()));
@@ -63,7 +65,7 @@ final class UnansweredRequests<R> {
   }
 
   private void start(
-      Request<R> request, Supplier<CompletionStage<Result<List<Result<R>>>>> operation) {
+      Request<O, R> request, Supplier<CompletionStage<Result<List<Result<R>>>>> operation) {
     CompletionStage<Result<List<Result<R>>>> result;
     try {
       result = operation.get();
@@ -83,26 +85,26 @@ final class UnansweredRequests<R> {
         });
   }
 
-  private void fail(Request<R> request, @Nullable Throwable failure) {
+  private void fail(Request<O, R> request, @Nullable Throwable failure) {
     requests.remove(request);
     memory.release(request.bytes);
     stream.endUnexpectedly(failure);
   }
 
-  private void answer(Request<R> request, Result<List<Result<R>>> result) {
+  private void answer(Request<O, R> request, Result<List<Result<R>>> result) {
     request.result = result;
     stream.run();
   }
 
   /** Sends the next answer. Returns false if there is none yet. */
-  boolean answerNext(Sender<R> sender) {
-    Request<R> next = requests.peek();
+  boolean answerNext(Sender<O, R> sender) {
+    Request<O, R> next = requests.peek();
     Result<List<Result<R>>> result = next == null ? null : next.result;
     if (next == null || result == null) {
       return false;
     }
     requests.remove();
-    sender.send(next.sequence, result);
+    sender.send(next.outline, result);
     memory.release(next.bytes);
     return true;
   }

@@ -93,7 +93,7 @@ public final class MaintenanceCodec {
                         MessageTimestamps.newBuilder()
                             .setPublishedAt(WireTypes.timestamp(message.publishedAtMillis()))))
             .setPayloadBytes(peeked.payloadBytes());
-    encoded.setState(stateOf(peeked.state(), message.attempts()));
+    encoded.setState(stateOf(peeked.state(), message.isRetry()));
     if (peeked.state() != dev.vez.domain.message.MessageState.PENDING) {
       encoded.setRemainingMs(peeked.remainingMillis());
     }
@@ -118,14 +118,12 @@ public final class MaintenanceCodec {
     return encoded.build();
   }
 
-  private static MessageState stateOf(dev.vez.domain.message.MessageState state, int attempts) {
+  private static MessageState stateOf(dev.vez.domain.message.MessageState state, boolean isRetry) {
     return switch (state) {
       case PENDING -> MessageState.MESSAGE_STATE_PENDING;
       case LEASED -> MessageState.MESSAGE_STATE_RUNNING;
       case DELAYED ->
-          attempts == 0
-              ? MessageState.MESSAGE_STATE_SCHEDULED
-              : MessageState.MESSAGE_STATE_RETRYING;
+          isRetry ? MessageState.MESSAGE_STATE_RETRYING : MessageState.MESSAGE_STATE_SCHEDULED;
     };
   }
 
@@ -179,7 +177,7 @@ public final class MaintenanceCodec {
           .setState(
               view.kind() == RowKind.FOLLOW_UP
                   ? MessageState.MESSAGE_STATE_WAITING_FOR_BATCH
-                  : stateOf(view.state(), view.message().attempts()))
+                  : stateOf(view.state(), view.message().isRetry()))
           .setTenant(view.tenant())
           .setAttempts(view.message().attempts())
           .setPlace(member.place());

@@ -207,6 +207,7 @@ public final class PublishCodec {
         .setMessage(details.text())
         .setRetryAfterMs(details.retryAfterMillis())
         .setLeaderAddress(details.leaderAddress())
+        .setRetryable(details.isRetryable())
         .build();
   }
 }

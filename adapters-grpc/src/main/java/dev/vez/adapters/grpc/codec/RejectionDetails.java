@@ -13,8 +13,8 @@ import java.util.Arrays;
  * A rejection as the client sees it: code, text and reason. Used both for a failed call and for one
  * failed item of a request.
  *
- * <p>Clients retry if the rejection has a retry time or a leader address. So only requests that
- * definitely did not execute have these, and OUTCOME_UNKNOWN has neither.
+ * <p>Only requests that definitely did not execute have a retry time or a leader address, because
+ * some clients retry if they find either. OUTCOME_UNKNOWN has neither.
  *
  * @param code gRPC status code
  * @param reason machine-readable reason
@@ -186,6 +186,14 @@ record RejectionDetails(
               ErrorReason.OUTCOME_UNKNOWN,
               "outcome unknown, the request may have been executed: %s",
               why);
+    };
+  }
+
+  /** Whether the request was not executed, and a client should repeat it by itself. */
+  boolean isRetryable() {
+    return switch (reason) {
+      case NOT_LEADER, DRAINING, WRONG_GROUP, LIMIT_REACHED -> true;
+      default -> false;
     };
   }
 

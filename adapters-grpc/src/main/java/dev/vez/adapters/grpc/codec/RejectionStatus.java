@@ -9,6 +9,7 @@ import com.google.rpc.RetryInfo;
 import dev.vez.ports.result.Rejection;
 import io.grpc.Metadata;
 import io.grpc.protobuf.ProtoUtils;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -42,6 +43,8 @@ public final class RejectionStatus {
                     ErrorInfo.newBuilder()
                         .setReason(described.reason().name())
                         .setDomain(DOMAIN)
+                        .putAllMetadata(
+                            described.isRetryable() ? Map.of("retryable", "true") : Map.of())
                         .build()));
     if (rejection instanceof Rejection.InvalidArgument(var field, var problem)) {
       details.addDetails(badRequest(field, problem));

@@ -14,6 +14,7 @@ import dev.vez.ports.result.Rejection.InvalidArgument;
 import dev.vez.ports.result.Result;
 import dev.vez.protos.vez.v1.Extend;
 import dev.vez.protos.vez.v1.Nack;
+import dev.vez.protos.vez.v1.NackResult;
 import dev.vez.protos.vez.v1.NewMessage;
 import dev.vez.protos.vez.v1.PublishRequest;
 import dev.vez.protos.vez.v1.SettleFailure;
@@ -30,6 +31,19 @@ import org.jspecify.annotations.Nullable;
 
 /** Converts settle requests and responses between protobuf and the API port's types. */
 public final class SettleCodec {
+
+  /**
+   * What a response needs to know about its request.
+   *
+   * @param firstNack index of the first nack among the settlements
+   * @param nacks number of nacks
+   */
+  public record Outline(long sequence, int firstNack, int nacks) {
+
+    public static Outline of(SettleRequest request) {
+      return new Outline(request.getSequence(), request.getAcksCount(), request.getNacksCount());
+    }
+  }
 
   private SettleCodec() {}
 
@@ -63,7 +77,9 @@ public final class SettleCodec {
               nack.getError(),
               report(nack.hasWorkedMs(), nack.getWorkedMs(), nack.getUsedMap(), ByteString.EMPTY),
               verdict(nack),
-              nack.getStackTrace()));
+              nack.getStackTrace(),
+              nack.getAbandoned(),
+              nack.getJobType()));
     }
     for (Extend extend : request.getExtendsList()) {
       LeasedMessage message = LeaseToken.parse(extend.getLeaseId());
@@ -144,6 +160,7 @@ public final class SettleCodec {
               WireTypes.count(nack.getRetryAfter().getDelayMs()),
               nack.getRetryAfter().getMinimum());
       case SNOOZE -> new Verdict.Snooze(WireTypes.count(nack.getSnooze().getDelayMs()));
+      case DECLINE -> new Verdict.Decline(nack.getDecline().getUnknownType());
       case PERMANENT -> new Verdict.Permanent();
       case PAUSE ->
           new Verdict.Pause(
@@ -183,8 +200,8 @@ public final class SettleCodec {
             Bytes.wrap(result.toByteArray()));
   }
 
-  public static SettleResponse response(long sequence, Result<List<Result<Settled>>> result) {
-    SettleResponse.Builder response = SettleResponse.newBuilder().setSequence(sequence);
+  public static SettleResponse response(Outline request, Result<List<Result<Settled>>> result) {
+    SettleResponse.Builder response = SettleResponse.newBuilder().setSequence(request.sequence());
     switch (result) {
       case Result.Rejected<List<Result<Settled>>>(var reason) ->
           response.setFailure(PublishCodec.failure(reason));
@@ -192,9 +209,25 @@ public final class SettleCodec {
         for (int i = 0; i < results.size(); i++) {
           add(results.get(i), i, response);
         }
+        for (int i = 0; i < request.nacks(); i++) {
+          response.addNackResults(
+              results.get(request.firstNack() + i) instanceof Result.Accepted(var settled)
+                  ? nackResult(settled)
+                  : NackResult.NACK_RESULT_UNSPECIFIED);
+        }
       }
     }
     return response.build();
+  }
+
+  private static NackResult nackResult(Settled settled) {
+    return switch (settled) {
+      case RETRYING -> NackResult.NACK_RESULT_RETRYING;
+      case POSTPONED -> NackResult.NACK_RESULT_POSTPONED;
+      case DEAD -> NackResult.NACK_RESULT_DEAD;
+      case DROPPED -> NackResult.NACK_RESULT_DROPPED;
+      case APPLIED, CANCELLED -> NackResult.NACK_RESULT_UNSPECIFIED;
+    };
   }
 
   private static void add(Result<Settled> result, int at, SettleResponse.Builder response) {
@@ -202,7 +235,8 @@ public final class SettleCodec {
       case Result.Accepted<Settled>(var settled) ->
           response.addResults(
               switch (settled) {
-                case APPLIED -> SettleStatus.SETTLE_STATUS_SETTLED;
+                case APPLIED, RETRYING, POSTPONED, DEAD, DROPPED ->
+                    SettleStatus.SETTLE_STATUS_SETTLED;
                 case CANCELLED -> SettleStatus.SETTLE_STATUS_CANCELLED;
               });
       case Result.Rejected<Settled>(Rejection.LeaseLost _) ->

@@ -175,13 +175,13 @@ final class VezServiceMethods {
   private CompletionStage<Result<SettleResponse>> settleMessages(
       Understood<SettleRequest> arrived, CallScope by) {
     SettleRequest request = arrived.request();
-    long sequence = request.getSequence();
+    SettleCodec.Outline outline = SettleCodec.Outline.of(request);
     Result<SettleInput> input =
         SettleCodec.input(
             request.getQueue(), request, arrived.encoded(), /* isFromStream= */ false);
     return Result.flatten(input.map(valid -> by.messaging().settle(valid)))
         .thenApply(
             result ->
-                result.map(results -> SettleCodec.response(sequence, Result.accepted(results))));
+                result.map(results -> SettleCodec.response(outline, Result.accepted(results))));
   }
 }

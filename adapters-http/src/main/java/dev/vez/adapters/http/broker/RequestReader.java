@@ -3,10 +3,14 @@ package dev.vez.adapters.http.broker;
 import com.google.gson.Strictness;
 import com.google.gson.stream.JsonReader;
 import com.google.gson.stream.JsonToken;
+import com.google.protobuf.Any;
+import com.google.rpc.ErrorInfo;
 import dev.vez.domain.hash.Sha256;
 import dev.vez.ports.limit.FairQuota;
+import dev.vez.protos.vez.v1.ErrorReason;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
+import io.grpc.protobuf.StatusProto;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -151,9 +155,18 @@ public final class RequestReader {
 
   private void take(String client, long bytes) {
     if (!memory.take(client, bytes)) {
-      throw Status.RESOURCE_EXHAUSTED
-          .withDescription(memory.exceeded().problem() + " (limit: memory.request_bytes)")
-          .asRuntimeException();
+      ErrorInfo reason =
+          ErrorInfo.newBuilder()
+              .setReason(ErrorReason.LIMIT_REACHED.name())
+              .setDomain("vez.dev")
+              .putMetadata("retryable", "true")
+              .build();
+      throw StatusProto.toStatusRuntimeException(
+          com.google.rpc.Status.newBuilder()
+              .setCode(Status.Code.RESOURCE_EXHAUSTED.value())
+              .setMessage(memory.exceeded().problem() + " (limit: memory.request_bytes)")
+              .addDetails(Any.pack(reason))
+              .build());
     }
   }
 

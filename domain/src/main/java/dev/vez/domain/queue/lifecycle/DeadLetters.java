@@ -12,6 +12,7 @@ import dev.vez.domain.message.MessageTraits;
 import dev.vez.domain.message.NewMessage;
 import dev.vez.domain.message.Place;
 import dev.vez.domain.message.RowKind;
+import dev.vez.domain.message.Setbacks;
 import dev.vez.domain.queue.state.Flow;
 import dev.vez.domain.queue.state.GroupState;
 import dev.vez.domain.queue.state.MessageQueue;
@@ -174,7 +175,7 @@ public final class DeadLetters {
   }
 
   private static MessageMetadata moved(MessageMetadata message, MessageTraits traits) {
-    return message.with(traits, message.publishedAtMillis());
+    return message.with(traits, message.publishedAtMillis()).with(Setbacks.NONE);
   }
 
   /**

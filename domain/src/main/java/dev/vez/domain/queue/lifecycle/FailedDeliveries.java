@@ -13,6 +13,7 @@ import dev.vez.domain.message.LeasedMessage;
 import dev.vez.domain.message.MessageMetadata;
 import dev.vez.domain.message.Place;
 import dev.vez.domain.message.RowKind;
+import dev.vez.domain.message.Setbacks;
 import dev.vez.domain.message.WorkReport;
 import dev.vez.domain.queue.lease.LeaseRegistry;
 import dev.vez.domain.queue.limit.LimitTable;
@@ -20,14 +21,19 @@ import dev.vez.domain.queue.state.GroupState;
 import dev.vez.domain.queue.state.Lease;
 import dev.vez.domain.queue.state.MessageQueue;
 import dev.vez.domain.queue.stats.ActivityListener;
+import dev.vez.domain.queue.stats.WorkerIncident;
 import dev.vez.domain.record.FailureHistoryRecord;
 import dev.vez.domain.record.LeaseRecord;
 
 /**
- * Handles failed attempts: the message is retried, immediately or later, or moves to the
- * dead-letter queue. Its failure history is kept.
+ * Handles deliveries that end without success: failed attempts, and declines and losses, which use
+ * no attempt. The message is retried, immediately or later, or moves to the dead-letter queue. Its
+ * failure history is kept.
  */
 public final class FailedDeliveries {
+
+  /** A job that hangs takes another thread with each attempt, so its retry must not come soon. */
+  private static final long ABANDONED_MILLIS_MIN = 60_000;
 
   private final GroupState group;
   private final WaitingMessages waiting;
@@ -62,10 +68,19 @@ public final class FailedDeliveries {
             command.stackTrace());
     WorkReport report =
         command.kind() == FailedAttempt.Kind.NACKED ? command.report() : WorkReport.NONE;
-    return fail(lease, attempt, command.verdict(), report);
+    leases.end(lease, report);
+    if (command.isAbandoned()) {
+      group.report(
+          lease.flow, new WorkerIncident.Abandoned(command.jobType(), lease.consumer, lease.id));
+    } else if (command.verdict() instanceof NackVerdict.Decline(var isUnknownType)
+        && !lease.isStopped()
+        && !lease.isLast()) {
+      return declined(lease, attempt, isUnknownType, command.jobType());
+    }
+    return fail(lease, attempt, command.verdict(), command.isAbandoned());
   }
 
-  /** Counts failed attempts that no consumer has reported, or has them judged. */
+  /** Counts losses, or failed attempts that no consumer has reported, or has those judged. */
   public FailLeases.Outcome failed(FailLeases command) {
     MessageQueue queue = group.queue(command.queue());
     int counted = 0;
@@ -78,12 +93,16 @@ public final class FailedDeliveries {
           || lease.hasFailed()) {
         continue;
       }
-      if (command.awaitsVerdict()) {
+      if (command.lostWorker() != null && !lease.isStopped()) {
+        counted++;
+        if (lost(lease, command.kind(), command.lostWorker())) {
+          deadLettered++;
+        }
+      } else if (command.awaitsVerdict()) {
         awaitVerdict(lease, command.kind());
       } else {
         counted++;
-        if (fail(lease, attempt(lease, command.kind()), new NackVerdict.Backoff(), WorkReport.NONE)
-            instanceof NackMessage.DeadLettered) {
+        if (fail(lease, attempt(lease, command.kind(), "")) instanceof NackMessage.DeadLettered) {
           deadLettered++;
         }
       }
@@ -96,10 +115,7 @@ public final class FailedDeliveries {
    * script is asked, so nothing can delay the end of the lease.
    */
   void stopped(Lease lease, FailedAttempt.Kind kind) {
-    FailedAttempt attempt =
-        new FailedAttempt(
-            lease.message.nextAttempt(), kind, group.wallMillis(), "the job was stopped");
-    NackMessage.Outcome outcome = fail(lease, attempt, new NackVerdict.Backoff(), WorkReport.NONE);
+    NackMessage.Outcome outcome = fail(lease, attempt(lease, kind, "the job was stopped"));
     group.entry.effect(
         new StoppedAttemptFailed(
             lease.flow.queue.id, lease.id, kind, outcome instanceof NackMessage.DeadLettered));
@@ -139,55 +155,130 @@ public final class FailedDeliveries {
     return new LeasedMessage(lease.message.id(), lease.id);
   }
 
-  private FailedAttempt attempt(Lease lease, FailedAttempt.Kind kind) {
-    return new FailedAttempt(
-        lease.message.nextAttempt(), kind, group.wallMillis(), /* error= */ "");
+  private FailedAttempt attempt(Lease lease, FailedAttempt.Kind kind, String error) {
+    return new FailedAttempt(lease.message.nextAttempt(), kind, group.wallMillis(), error);
   }
 
+  /** Ends a lease with a failed attempt that no consumer has reported. */
+  private NackMessage.Outcome fail(Lease lease, FailedAttempt attempt) {
+    leases.end(lease, WorkReport.NONE);
+    return fail(lease, attempt, new NackVerdict.Backoff(), /* isAbandoned= */ false);
+  }
+
+  /** Applies a verdict to the message of a lease that has ended. */
   private NackMessage.Outcome fail(
-      Lease lease, FailedAttempt attempt, NackVerdict verdict, WorkReport report) {
-    leases.end(lease, report);
+      Lease lease, FailedAttempt attempt, NackVerdict verdict, boolean isAbandoned) {
     boolean isCounted =
         verdict instanceof NackVerdict.Pause pause
             ? pause(lease, pause)
             : !(verdict instanceof NackVerdict.Snooze);
-    MessageQueue queue = lease.flow.queue;
     if (lease.isLast()) {
       ended.endSuperseded(lease, lease.message);
       return new NackMessage.Dropped(lease.message.nextAttempt());
     }
-    // The attempt of a stopped job counts, whatever the verdict.
-    if (!isCounted && !lease.isStopped()) {
-      retry(lease, lease.message, verdict);
-      return verdict instanceof NackVerdict.Pause
-          ? new NackMessage.Paused(lease.message.attempts())
-          : new NackMessage.Snoozed();
+    // The attempt of a stopped or abandoned job counts, whatever the verdict.
+    if (!isCounted && !lease.isStopped() && !isAbandoned) {
+      MessageMetadata message = lease.message.with(lease.message.setbacks().withoutDeclines());
+      return retry(
+          lease,
+          message,
+          delayMillis(lease, message, verdict),
+          verdict instanceof NackVerdict.Pause
+              ? new NackMessage.Paused(message.attempts(), /* isCounted= */ false)
+              : new NackMessage.Snoozed());
     }
     group.report(ActivityListener.Event.FAILED, lease.flow, attempt.description());
-    FailureHistory history =
-        deadLetters
-            .historyOf(queue, lease.message)
-            .leasedAt(group.wallMillisAt(lease.startMicros()))
-            .with(attempt);
+    boolean isDead = isDead(lease.flow.queue, attempt.number(), verdict);
+    if (isDead && deadLetter(lease, attempt)) {
+      return new NackMessage.DeadLettered(attempt.number());
+    }
+    FailureHistory history = historyWith(lease, attempt);
     MessageMetadata message = lease.message.withOneMoreAttempt(group.changes.hashOf(history));
-    boolean isDead = isDead(queue, message, verdict);
-    MessageQueue target = isDead ? queue.deadLetterQueue() : null;
-    if (target != null && deadLetters.hasRoom()) {
-      deadLetters.add(lease.flow, target, lease.message, message, history);
-      return new NackMessage.DeadLettered(message.attempts());
-    }
     write(lease, message, history);
-    if (target != null) {
+    return retry(
+        lease,
+        message,
+        Math.max(delayMillis(lease, message, verdict), isAbandoned ? ABANDONED_MILLIS_MIN : 0),
+        verdict instanceof NackVerdict.Pause
+            ? new NackMessage.Paused(message.attempts(), /* isCounted= */ true)
+            : new NackMessage.Retried(message.attempts(), isDead));
+  }
+
+  /** Counts a decline for the message of a lease that has ended. */
+  private NackMessage.Outcome declined(
+      Lease lease, FailedAttempt attempt, boolean isUnknownType, String jobType) {
+    Setbacks setbacks = lease.message.setbacks().declined(isUnknownType);
+    int declines = isUnknownType ? setbacks.unknownType() : setbacks.undecodable();
+    boolean isDead =
+        !isUnknownType && declines >= Setbacks.DECLINES_MAX && deadLetter(lease, attempt);
+    long ageMillis = Math.max(0, group.wallMillis() - lease.message.publishedAtMillis());
+    group.report(
+        lease.flow,
+        new WorkerIncident.Declined(
+            jobType, isUnknownType, attempt.error(), ageMillis, setbacks.declines(), isDead));
+    return isDead
+        ? new NackMessage.DeadLettered(attempt.number())
+        : retry(
+            lease,
+            lease.message.with(setbacks),
+            RetryBackoff.afterDecline(lease.message.id(), declines),
+            new NackMessage.Declined());
+  }
+
+  /** Ends a lease whose worker was lost. Returns whether the message has become a dead letter. */
+  private boolean lost(Lease lease, FailedAttempt.Kind kind, String worker) {
+    leases.end(lease, WorkReport.NONE);
+    if (lease.isLast()) {
+      ended.endSuperseded(lease, lease.message);
+      return false;
+    }
+    Setbacks setbacks = lease.message.setbacks().lost();
+    int losses = setbacks.losses();
+    int maxAttempts = lease.flow.queue.maxAttempts();
+    // A job with a single attempt must never start twice.
+    boolean isLast = maxAttempts == 1 || (maxAttempts > 0 && losses >= Setbacks.LOSSES_MAX);
+    boolean isDead = isLast && deadLetter(lease, attempt(lease, kind, lossError(losses, worker)));
+    group.report(lease.flow, new WorkerIncident.Lost(lease.message.id(), losses, worker, isDead));
+    if (!isDead) {
+      long delayMillis = RetryBackoff.afterLoss(lease.message.id(), losses);
+      putBack(lease, lease.message.with(setbacks), delayMillis, /* isPaused= */ false);
+    }
+    return isDead;
+  }
+
+  private static String lossError(int losses, String worker) {
+    return "its worker was lost "
+        + (losses == 1 ? "" : losses + " times ")
+        + "while this job was running"
+        + (worker.isEmpty() ? "" : " (last worker: " + worker + ")");
+  }
+
+  /**
+   * Makes the message of a lease that has ended a dead letter, with one more failed attempt.
+   * Returns false and leaves the message alone if its queue has no dead-letter queue.
+   */
+  private boolean deadLetter(Lease lease, FailedAttempt attempt) {
+    MessageQueue target = lease.flow.queue.deadLetterQueue();
+    if (target == null) {
+      deadLetters.countMissingQueue(lease.flow.queue);
+      return false;
+    }
+    FailureHistory history = historyWith(lease, attempt);
+    MessageMetadata message = lease.message.withOneMoreAttempt(group.changes.hashOf(history));
+    if (deadLetters.hasRoom()) {
+      deadLetters.add(lease.flow, target, lease.message, message, history);
+    } else {
+      write(lease, message, history);
       deadLetters.addLater(lease.flow, group.entry.nextPosition(), message, history);
-      return new NackMessage.DeadLettered(message.attempts());
     }
-    if (isDead) {
-      deadLetters.countMissingQueue(queue);
-    }
-    retry(lease, message, verdict);
-    return verdict instanceof NackVerdict.Pause
-        ? new NackMessage.Paused(message.attempts())
-        : new NackMessage.Retried(message.attempts(), isDead);
+    return true;
+  }
+
+  private FailureHistory historyWith(Lease lease, FailedAttempt attempt) {
+    return deadLetters
+        .historyOf(lease.flow.queue, lease.message)
+        .leasedAt(group.wallMillisAt(lease.startMicros()))
+        .with(attempt);
   }
 
   private void write(Lease lease, MessageMetadata message, FailureHistory history) {
@@ -220,32 +311,41 @@ public final class FailedDeliveries {
     return sharedLimit == null || !verdict.isFromWorker();
   }
 
-  private boolean isDead(MessageQueue queue, MessageMetadata message, NackVerdict verdict) {
+  private boolean isDead(MessageQueue queue, int attempts, NackVerdict verdict) {
     return switch (verdict) {
       case NackVerdict.DeadLetter() -> true;
       case NackVerdict.Pause pause when !pause.isFromWorker() -> false;
-      default -> queue.areUsedUp(message.attempts());
+      default -> queue.areUsedUp(attempts);
     };
   }
 
+  private static long delayMillis(Lease lease, MessageMetadata message, NackVerdict verdict) {
+    long maxMillis = lease.flow.queue.settings().number(Setting.MAX_RETRY_DELAY);
+    long backoffMillis = RetryBackoff.delayMillis(message, maxMillis);
+    return switch (verdict) {
+      case NackVerdict.Retry(var chosen, var isMinimum) ->
+          isMinimum ? Math.max(chosen, backoffMillis) : chosen;
+      case NackVerdict.Snooze(var chosen) -> chosen;
+      case NackVerdict.Pause pause -> pause.isMinimum() ? backoffMillis : 0;
+      case NackVerdict.Backoff _, NackVerdict.DeadLetter _, NackVerdict.Decline _ -> backoffMillis;
+    };
+  }
+
+  /** Puts a message back, and returns {@code outcome} unless it will never be delivered again. */
+  private NackMessage.Outcome retry(
+      Lease lease, MessageMetadata message, long delayMillis, NackMessage.Outcome outcome) {
+    boolean isObsolete = waiting.isObsolete(message);
+    putBack(lease, message, delayMillis, outcome instanceof NackMessage.Paused);
+    return isObsolete ? new NackMessage.Dropped(message.attempts()) : outcome;
+  }
+
   /**
-   * Returns a message to its flow, at once or after a delay. If the queue keeps the order, the
-   * message returns to its position, and its lane waits, or else its whole flow.
+   * Returns a message to its flow, at once or after a delay. After a pause, or if the queue keeps
+   * the order, the message returns to its position, and its lane waits, or else its whole flow.
    */
-  private void retry(Lease lease, MessageMetadata message, NackVerdict verdict) {
-    MessageQueue queue = lease.flow.queue;
-    long backoffMillis =
-        RetryBackoff.delayMillis(message, queue.settings().number(Setting.MAX_RETRY_DELAY));
-    long delayMillis =
-        switch (verdict) {
-          case NackVerdict.Retry(var chosen, var isMinimum) ->
-              isMinimum ? Math.max(chosen, backoffMillis) : chosen;
-          case NackVerdict.Snooze(var chosen) -> chosen;
-          case NackVerdict.Pause pause -> pause.isMinimum() ? backoffMillis : 0;
-          case NackVerdict.Backoff _, NackVerdict.DeadLetter _ -> backoffMillis;
-        };
+  private void putBack(Lease lease, MessageMetadata message, long delayMillis, boolean isPaused) {
     long dueMicros = group.logTimeMicros() + delayMillis * 1_000;
-    if (verdict instanceof NackVerdict.Pause || queue.keepsOrder(message)) {
+    if (isPaused || lease.flow.queue.keepsOrder(message)) {
       holdBack(lease, dueMicros);
       waiting.putBack(lease, message);
     } else if (delayMillis > 0) {

@@ -50,7 +50,7 @@ public final class JobStatusReader {
     return switch (kind) {
       case MESSAGE, DEAD_LETTER ->
           unfinished(
-              message.attempts() == 0 ? State.SCHEDULED : State.RETRYING,
+              message.isRetry() ? State.RETRYING : State.SCHEDULED,
               queue,
               message,
               leftMicros,

@@ -93,7 +93,7 @@ public final class KeyedMessages {
     long now = group.logTimeMicros();
 
     long sinceMicros =
-        earlier != null && earlier.message().attempts() == 0
+        earlier != null && !earlier.message().isRetry()
             ? earlier.message().traits().sinceMicros()
             : now;
     long dueMicros = now + options.delayMillis() * 1_000;
@@ -213,7 +213,7 @@ public final class KeyedMessages {
     WaitingMessage run = waiting.find(queue, holder);
     boolean isDelayedAgain =
         run.place() instanceof Place.Delayed && !run.position().equals(run.message().published());
-    if (run.message().attempts() > 0 || isDelayedAgain) {
+    if (run.message().isRetry() || isDelayedAgain) {
       waiting.end(run, Ending.CANCELLED);
     }
   }

@@ -68,7 +68,7 @@ public final class MessageChanges {
     if (found.place() instanceof Place.Delayed && found.place().kind().becomesPending()) {
       waiting.endDelay(found);
     } else if (Place.isPending(found.place())
-        && found.message().attempts() > 0
+        && found.message().isRetry()
         && waiting.lanes.isPaused(found.flow(), found.message().lane())) {
       waiting.lanes.endPause(found.flow(), Place.laneOf(found.place()));
     } else {

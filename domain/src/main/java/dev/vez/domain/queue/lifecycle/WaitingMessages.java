@@ -152,7 +152,7 @@ public final class WaitingMessages {
    * the order.
    */
   public boolean awaitsRetry(WaitingMessage row) {
-    return row.message().attempts() > 0
+    return row.message().isRetry()
         && (row.place() instanceof Place.Delayed
             ? row.place().kind().becomesPending()
             : lanes.hasRetryPause(row.flow(), row.message().lane()));
@@ -216,6 +216,14 @@ public final class WaitingMessages {
             flow.tenant,
             backlog.peekFirst(flow).toRecord(flow).message(),
             RowKind.MESSAGE);
+  }
+
+  /**
+   * Whether a message will never be delivered, because it has expired or its batch is cancelled.
+   */
+  boolean isObsolete(MessageMetadata message) {
+    return message.traits().hasExpired(group.logTimeMicros())
+        || members.isCancelled(message.traits().batch());
   }
 
   private boolean isFirstOfCancelledBatch(Flow flow) {

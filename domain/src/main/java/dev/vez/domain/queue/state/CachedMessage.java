@@ -5,6 +5,7 @@ import dev.vez.domain.id.MessagePosition;
 import dev.vez.domain.message.LaneRef;
 import dev.vez.domain.message.MessageMetadata;
 import dev.vez.domain.message.MessageTraits;
+import dev.vez.domain.message.Setbacks;
 import dev.vez.domain.record.MessageRecord;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -45,6 +46,7 @@ public final class CachedMessage {
   private final List<Integer> amounts;
   private final MessageTraits traits;
   private final LaneRef lane;
+  private final Setbacks setbacks;
 
   public CachedMessage(MessagePosition position, MessageMetadata message, long putIndex, int slot) {
     this.putIndex = putIndex;
@@ -64,6 +66,7 @@ public final class CachedMessage {
     amounts = message.amounts();
     traits = message.traits();
     lane = message.lane();
+    setbacks = message.setbacks();
   }
 
   static CachedMessage ofStore(MessageRecord record) {
@@ -112,12 +115,16 @@ public final class CachedMessage {
             payloadHash,
             failuresHash,
             traits,
-            lane);
+            lane,
+            setbacks);
     return new MessageRecord(flow.queue.id, flow.tenant, position(), message);
   }
 
   long bytes() {
     long bytes = (long) BYTES + traits.bytes() + lane.bytes();
+    if (!setbacks.equals(Setbacks.NONE)) {
+      bytes += 24;
+    }
     for (String name : sharedLimits) {
       bytes += 40 + name.length();
     }

@@ -6,6 +6,7 @@ import dev.vez.domain.config.GroupSettings;
 import dev.vez.domain.hash.Digest;
 import dev.vez.domain.id.QueueId;
 import dev.vez.domain.queue.stats.ActivityListener;
+import dev.vez.domain.queue.stats.WorkerIncident;
 import dev.vez.domain.record.GroupRecord;
 import dev.vez.domain.record.QueueRecord;
 import dev.vez.domain.record.StateReader;
@@ -261,6 +262,13 @@ public final class GroupState implements GroupRules {
           queue.allPending() + queue.kinds().retrying(),
           flow.allPending() + flow.kinds().retrying(),
           error);
+    }
+  }
+
+  /** Reports an incident of a flow's job to the listener. */
+  public void report(Flow flow, WorkerIncident incident) {
+    if (listener != null) {
+      listener.onIncident(flow.queue.id, flow.tenant, incident);
     }
   }
 

@@ -29,4 +29,7 @@ public interface ActivityListener {
       long queueBacklog,
       long tenantBacklog,
       String error);
+
+  /** Called once for each incident. Declines and losses are never reported as failed attempts. */
+  default void onIncident(QueueId queue, String tenant, WorkerIncident incident) {}
 }

@@ -238,7 +238,7 @@ class FailedDeliveriesTest {
     NackVerdict pause = new NackVerdict.Pause(1_000, null, /* isFromWorker= */ true);
     Deliver first = start(2, "a", "a");
     assertThat(first.isLastAttempt()).isFalse();
-    assertThat(group.outcome(nack(first, pause))).isEqualTo(new NackMessage.Paused(1));
+    assertThat(group.outcome(nack(first, pause))).isEqualTo(new NackMessage.Paused(1, true));
     Deliver again = deliveredAfter(SECOND).getFirst();
     assertThat(again.message().id()).isEqualTo(first.message().id());
     assertThat(again.isLastAttempt()).isTrue();

@@ -22,12 +22,14 @@ import dev.vez.domain.message.Bytes;
 import dev.vez.domain.message.DelayedCounts;
 import dev.vez.domain.message.FailedAttempt;
 import dev.vez.domain.message.FailureHistory;
+import dev.vez.domain.message.LaneRef;
 import dev.vez.domain.message.LimitAmount;
 import dev.vez.domain.message.MessageMetadata;
 import dev.vez.domain.message.MessageTraits;
 import dev.vez.domain.message.Place;
 import dev.vez.domain.message.Recurrence;
 import dev.vez.domain.message.RowKind;
+import dev.vez.domain.message.Setbacks;
 import dev.vez.domain.record.ApiKeyRecord;
 import dev.vez.domain.record.AuthenticationRecord;
 import dev.vez.domain.record.CatalogueRecord;
@@ -415,7 +417,9 @@ public final class RandomRecords {
                 .withBatch(
                     random.nextBoolean() ? null : new BatchRef(queue(), oneOf(TENANTS), id()))
                 .withRun(random.nextBoolean() ? null : new MessageTraits.Run("s", natural()))
-                .withCounts(random.nextBoolean() ? null : counts()));
+                .withCounts(random.nextBoolean() ? null : counts()),
+        LaneRef.NONE,
+        Setbacks.of(random.nextInt(2), random.nextInt(2), random.nextInt(2)));
   }
 
   private BatchCounts counts() {
