@@ -1825,6 +1825,14 @@ export type PeekedMessage = {
    * published. It differs from `message.metadata.tenant` if the producer has named none, or a script another.
    */
   keyTenant: string;
+  /**
+   * How often workers have declined the job since a handler last ran it.
+   */
+  declines: number;
+  /**
+   * How often a worker was lost while it ran the job, since the last attempt that counted.
+   */
+  losses: number;
 };
 
 export type BatchMember = {

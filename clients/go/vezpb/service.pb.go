@@ -93,7 +93,7 @@ const (
 	JobState_JOB_STATE_PENDING JobState = 3
 	// A worker has it.
 	JobState_JOB_STATE_RUNNING JobState = 4
-	// An attempt has failed, and the next one is not due yet.
+	// An attempt has failed, or the job was declined or lost, and the next delivery is not due yet.
 	JobState_JOB_STATE_RETRYING JobState = 5
 	// It is the follow-up of a batch that is open or has unfinished members.
 	JobState_JOB_STATE_WAITING_FOR_BATCH JobState = 6

@@ -654,17 +654,19 @@ class PeekMessagesResponse(_message.Message):
     def __init__(self, messages: _Optional[_Iterable[_Union[PeekedMessage, _Mapping]]] = ..., next_page_token: _Optional[str] = ...) -> None: ...
 
 class PeekedMessage(_message.Message):
-    __slots__ = ["batch", "cancelled", "closed", "counts", "error", "error_pattern", "expires_in_ms", "idle_ms", "key_tenant", "last_run_ms", "message", "next_run_ms", "paused", "payload_bytes", "place", "progress", "remaining_ms", "repeat", "run", "run_place", "skipped_in_row", "skipped_runs", "stack_trace", "state", "unique_key", "worker"]
+    __slots__ = ["batch", "cancelled", "closed", "counts", "declines", "error", "error_pattern", "expires_in_ms", "idle_ms", "key_tenant", "last_run_ms", "losses", "message", "next_run_ms", "paused", "payload_bytes", "place", "progress", "remaining_ms", "repeat", "run", "run_place", "skipped_in_row", "skipped_runs", "stack_trace", "state", "unique_key", "worker"]
     BATCH_FIELD_NUMBER: _ClassVar[int]
     CANCELLED_FIELD_NUMBER: _ClassVar[int]
     CLOSED_FIELD_NUMBER: _ClassVar[int]
     COUNTS_FIELD_NUMBER: _ClassVar[int]
+    DECLINES_FIELD_NUMBER: _ClassVar[int]
     ERROR_FIELD_NUMBER: _ClassVar[int]
     ERROR_PATTERN_FIELD_NUMBER: _ClassVar[int]
     EXPIRES_IN_MS_FIELD_NUMBER: _ClassVar[int]
     IDLE_MS_FIELD_NUMBER: _ClassVar[int]
     KEY_TENANT_FIELD_NUMBER: _ClassVar[int]
     LAST_RUN_MS_FIELD_NUMBER: _ClassVar[int]
+    LOSSES_FIELD_NUMBER: _ClassVar[int]
     MESSAGE_FIELD_NUMBER: _ClassVar[int]
     NEXT_RUN_MS_FIELD_NUMBER: _ClassVar[int]
     PAUSED_FIELD_NUMBER: _ClassVar[int]
@@ -685,12 +687,14 @@ class PeekedMessage(_message.Message):
     cancelled: bool
     closed: bool
     counts: _service_pb2.BatchCounts
+    declines: int
     error: str
     error_pattern: str
     expires_in_ms: int
     idle_ms: int
     key_tenant: str
     last_run_ms: int
+    losses: int
     message: _message_pb2.Message
     next_run_ms: int
     paused: bool
@@ -707,7 +711,7 @@ class PeekedMessage(_message.Message):
     state: MessageState
     unique_key: str
     worker: Worker
-    def __init__(self, message: _Optional[_Union[_message_pb2.Message, _Mapping]] = ..., state: _Optional[_Union[MessageState, str]] = ..., payload_bytes: _Optional[int] = ..., remaining_ms: _Optional[int] = ..., unique_key: _Optional[str] = ..., expires_in_ms: _Optional[int] = ..., worker: _Optional[_Union[Worker, _Mapping]] = ..., place: _Optional[str] = ..., error: _Optional[str] = ..., error_pattern: _Optional[str] = ..., stack_trace: _Optional[str] = ..., counts: _Optional[_Union[_service_pb2.BatchCounts, _Mapping]] = ..., closed: bool = ..., cancelled: bool = ..., repeat: _Optional[_Union[_service_pb2.Repeat, _Mapping]] = ..., next_run_ms: _Optional[int] = ..., last_run_ms: _Optional[int] = ..., skipped_runs: _Optional[int] = ..., progress: _Optional[bytes] = ..., paused: bool = ..., skipped_in_row: _Optional[int] = ..., run_place: _Optional[str] = ..., run: _Optional[_Union[_service_pb2.ScheduledRun, _Mapping]] = ..., idle_ms: _Optional[int] = ..., batch: _Optional[_Union[_service_pb2.BatchRef, _Mapping]] = ..., key_tenant: _Optional[str] = ...) -> None: ...
+    def __init__(self, message: _Optional[_Union[_message_pb2.Message, _Mapping]] = ..., state: _Optional[_Union[MessageState, str]] = ..., payload_bytes: _Optional[int] = ..., remaining_ms: _Optional[int] = ..., unique_key: _Optional[str] = ..., expires_in_ms: _Optional[int] = ..., worker: _Optional[_Union[Worker, _Mapping]] = ..., place: _Optional[str] = ..., error: _Optional[str] = ..., error_pattern: _Optional[str] = ..., stack_trace: _Optional[str] = ..., counts: _Optional[_Union[_service_pb2.BatchCounts, _Mapping]] = ..., closed: bool = ..., cancelled: bool = ..., repeat: _Optional[_Union[_service_pb2.Repeat, _Mapping]] = ..., next_run_ms: _Optional[int] = ..., last_run_ms: _Optional[int] = ..., skipped_runs: _Optional[int] = ..., progress: _Optional[bytes] = ..., paused: bool = ..., skipped_in_row: _Optional[int] = ..., run_place: _Optional[str] = ..., run: _Optional[_Union[_service_pb2.ScheduledRun, _Mapping]] = ..., idle_ms: _Optional[int] = ..., batch: _Optional[_Union[_service_pb2.BatchRef, _Mapping]] = ..., key_tenant: _Optional[str] = ..., declines: _Optional[int] = ..., losses: _Optional[int] = ...) -> None: ...
 
 class Permission(_message.Message):
     __slots__ = ["kind", "pattern"]

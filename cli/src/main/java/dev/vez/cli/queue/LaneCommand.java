@@ -56,7 +56,11 @@ public final class LaneCommand {
                       .setLane(lane)
                       .setState(MessageState.MESSAGE_STATE_PENDING))
               .findFirst()
-              .filter(each -> each.getMessage().getMetadata().getAttempts() > 0)
+              .filter(
+                  each ->
+                      each.getMessage().getMetadata().getAttempts() > 0
+                          || each.getDeclines() > 0
+                          || each.getLosses() > 0)
               .orElseThrow(
                   () ->
                       new CommandFailure(

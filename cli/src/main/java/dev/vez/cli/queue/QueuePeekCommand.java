@@ -165,7 +165,9 @@ final class QueuePeekCommand extends BrokerCommand {
           case MESSAGE_STATE_UNSPECIFIED, UNRECOGNIZED -> "unknown";
         };
     String details =
-        "  %s%s  age=%s  size=%d"
+        (peeked.getDeclines() > 0 ? "  declines=" + peeked.getDeclines() : "")
+            + (peeked.getLosses() > 0 ? "  losses=" + peeked.getLosses() : "")
+            + "  %s%s  age=%s  size=%d"
                 .formatted(
                     state,
                     peeked.hasRemainingMs()

@@ -92,7 +92,9 @@ public final class MaintenanceCodec {
                     .setTimestamps(
                         MessageTimestamps.newBuilder()
                             .setPublishedAt(WireTypes.timestamp(message.publishedAtMillis()))))
-            .setPayloadBytes(peeked.payloadBytes());
+            .setPayloadBytes(peeked.payloadBytes())
+            .setDeclines(message.setbacks().declines())
+            .setLosses(message.setbacks().losses());
     encoded.setState(stateOf(peeked.state(), message.isRetry()));
     if (peeked.state() != dev.vez.domain.message.MessageState.PENDING) {
       encoded.setRemainingMs(peeked.remainingMillis());

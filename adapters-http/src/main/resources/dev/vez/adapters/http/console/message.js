@@ -144,6 +144,8 @@ export async function message(target, id, place) {
             metadata.attempts === 1 ? 'failed attempt' : 'failed attempts',
             metadata.attempts > 0,
           ],
+      found.declines > 0 && [count(found.declines), found.declines === 1 ? 'decline' : 'declines', true],
+      found.losses > 0 && [count(found.losses), found.losses === 1 ? 'lost worker' : 'lost workers', true],
       found.skippedInRow > 1 && [count(found.skippedInRow), 'skipped in a row', true],
       isBatch && [duration(found.idleMs), 'since its last progress'],
       found.worker && [duration(found.worker.runningMs), 'running'],
