@@ -142,6 +142,7 @@ public final class Auditor {
       case Event.Identified(var call, var id) -> onIdentified(call, id);
       case Delivered delivered -> onDelivered(delivered);
       case Event.JobEnded job -> jobs.ended(job);
+      case Event.JobLost job -> jobs.lost(job);
       case Event.JobSkipped(var message) -> jobs.skipped(message);
       case Event.HandedOver(var consumer, var lease) -> consumer(consumer).taken(lease);
       case Event.Closed(var consumer) -> onEnded(consumer);

@@ -99,6 +99,7 @@ public sealed interface Event {
    * @param lease {@link LeaseId#NONE} for the current lease, whichever it is
    * @param durationMillis of an extension, else 0
    * @param verdict of a nack, or null
+   * @param isAbandoned whether the handler of a nacked job still runs
    */
   record SettleCalled(
       long call,
@@ -109,7 +110,8 @@ public sealed interface Event {
       MessageId id,
       LeaseId lease,
       long durationMillis,
-      @Nullable Verdict verdict)
+      @Nullable Verdict verdict,
+      boolean isAbandoned)
       implements Called {}
 
   /**
@@ -192,6 +194,7 @@ public sealed interface Event {
       String key,
       MessagePosition published,
       int attempts,
+      int losses,
       long leaseMillis,
       List<LimitAmount> amounts,
       boolean hasLane,
@@ -205,6 +208,13 @@ public sealed interface Event {
    * @param isHopeless whether the job always fails
    */
   record JobEnded(long message, boolean hasFailed, boolean isHopeless) implements Event {}
+
+  /**
+   * A worker has crashed while it ran a job.
+   *
+   * @param isCulprit whether the job always kills its worker
+   */
+  record JobLost(long message, boolean isCulprit) implements Event {}
 
   /** A worker has not started a job, because the lease expired while the message was waiting. */
   record JobSkipped(long message) implements Event {}

@@ -26,6 +26,19 @@ public record FailurePlan(long delayMillis, int deadFromAttempts, @Nullable Stri
   /** What the broker does if a queue has no script, or if the script fails. */
   public static final FailurePlan NO_SCRIPT = new FailurePlan(BACKOFF, 0, null);
 
+  /** Shortest delay after a worker has abandoned a job, in milliseconds. */
+  public static final long ABANDONED_MILLIS_MIN = 60_000;
+
+  /** Returns the longest delay after this number of declines, in milliseconds. */
+  public static long declineMillisMax(int declines) {
+    return declines < 200 ? Math.min(1_000L * declines, 30_000) : 600_000;
+  }
+
+  /** Returns the longest delay after this number of losses, in milliseconds. */
+  public static long lossMillisMax(int losses) {
+    return Math.min(Math.round(2_000 * Math.pow(3, losses - 1)), 600_000);
+  }
+
   /** Returns the longest backoff after this number of failed attempts, in milliseconds. */
   public static long backoffMillisMax(int attempts) {
     return attempts < 2 ? 0 : Math.min(1_000L << Math.min(attempts - 2, 20), 600_000);

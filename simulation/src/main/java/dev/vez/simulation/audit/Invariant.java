@@ -22,6 +22,10 @@ public enum Invariant {
       "A nack, and a failure that the leader has counted, increase the attempts of a message,"
           + " even after a leader change; only a redrive resets them to 0. A snooze and the pause"
           + " of a shared limit do not count."),
+  SETBACKS_EXACT(
+      "A decline or a loss uses no attempt, and delays the job. It makes a dead letter only as the"
+          + " 200th decline of an undecodable job, the tenth loss, or the loss of a job with a single"
+          + " attempt. The attempt of an abandoned job counts, and its retry waits a minute."),
   DELAY_KEPT(
       "In log time, a scheduled or retrying message is not leased before its delay has passed,"
           + " even after a leader change, unless a bulk retry ends the delay, as it must."
@@ -175,10 +179,9 @@ public enum Invariant {
       "A job whose worker stays alive is done once, even if the worker or the broker is suspended"
           + " for a while, or the connection breaks."),
   FAILING_JOB_GIVEN_UP(
-      "A job that always fails becomes a dead letter after the configured number of attempts."),
+      "A job that always fails becomes a dead letter after the configured number of attempts, and one that always kills its worker after ten losses."),
   WORKING_JOB_KEPT(
-      "No other job becomes a dead letter, even if all jobs fail during an outage: an attempt only"
-          + " counts if it has failed."),
+      "No other job becomes a dead letter, even if all jobs fail during an outage: an attempt only counts if it has failed, and a loss only if the worker may have been lost."),
   REPLICAS_AGREE("At the same log index, all nodes have the same entry and the same digest."),
   SNAPSHOT_EQUALS_REPLAY(
       "A state that was installed from a snapshot equals the state that results from the log."),

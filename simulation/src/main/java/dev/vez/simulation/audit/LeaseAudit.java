@@ -339,6 +339,12 @@ final class LeaseAudit {
           } else {
             decide(verdict, lease, calledAtMicros);
           }
+          if (call.isAbandoned()) {
+            lease.isExcused = false;
+            lease.retryMicros =
+                Math.max(
+                    lease.retryMicros, calledAtMicros + millis(FailurePlan.ABANDONED_MILLIS_MIN));
+          }
         }
       }
       case EXTEND -> {
@@ -371,7 +377,10 @@ final class LeaseAudit {
         lease.isExcused = true;
         lease.retryMicros = calledAtMicros + millis(Math.max(1_000, delay));
       }
-      case Verdict.Decline _ -> lease.isExcused = true;
+      case Verdict.Decline _ -> {
+        lease.isExcused = true;
+        lease.retryMicros = calledAtMicros + millis(1);
+      }
       case Verdict.Permanent() -> lease.isDeadLetter = true;
       case Verdict.Pause(var duration, var limit, _) when limit.isEmpty() ->
           lease.retryMicros = calledAtMicros + millis(Math.max(1_000, duration));

@@ -39,7 +39,9 @@ final class LeaseStory {
 
   boolean nacked;
 
-  /** Whether the nack does not count as an attempt, because it snoozes or pauses a limit. */
+  /**
+   * Whether the nack does not count as an attempt, because it snoozes, declines or pauses a limit.
+   */
   boolean isExcused;
 
   /** Nacks for this lease that may still take effect, or may have done so. */

@@ -6,6 +6,7 @@ import dev.vez.domain.command.ChangeSettings;
 import dev.vez.domain.command.CloseBatch;
 import dev.vez.domain.command.Command;
 import dev.vez.domain.command.ExtendLease;
+import dev.vez.domain.command.FailLeases;
 import dev.vez.domain.command.GroupCommand;
 import dev.vez.domain.command.KeepLeases;
 import dev.vez.domain.command.NackMessage;
@@ -77,6 +78,16 @@ final class EntryMutants {
             "failure-not-counted",
             "A nack does not count as an attempt.",
             verdicts(_ -> new NackVerdict.Snooze(1_000))),
+        new Mutant(
+                Invariant.SETBACKS_EXACT,
+                "loss-uses-attempt",
+                "Losing a worker uses up an attempt of each job that it was running.",
+                Wrappers.commands(
+                    FailLeases.class,
+                    it ->
+                        new FailLeases(
+                            it.queue(), it.messages(), it.kind(), /* awaitsVerdict= */ false)))
+            .needing(Feature.BAD_JOBS),
         new Mutant(
             Invariant.DELAY_KEPT,
             "retry-delay-ignored",

@@ -26,6 +26,8 @@ final class ConsumerClient {
   private static final long VERDICT_MILLIS_MAX = 5_000;
   private static final int LONG_PAUSE_PERCENT = 10;
   private static final long LONG_PAUSE_MILLIS = 3_600_000;
+  private static final int OLD_RELEASE_PERCENT = 70;
+  private static final int HANG_PERCENT = 10;
   private static final long HALF_OPEN_MICROS_MAX = 20_000_000;
 
   /** Time after which the client considers a call lost. */
@@ -44,6 +46,12 @@ final class ConsumerClient {
 
   /** Number of the current subscription. Messages for earlier ones are ignored. */
   private int life;
+
+  /** Number of the current process. A job that kills it takes the work on all others with it. */
+  private int process;
+
+  /** Whether the current subscription is one of an old release. */
+  private boolean isOld;
 
   /**
    * @param queues chooses the queue of each subscription
@@ -93,13 +101,14 @@ final class ConsumerClient {
     Connection opened = new Connection(world, node);
     connection = opened;
     String queue = queues.get();
+    isOld = hasBadJobs() && chance().percent(OLD_RELEASE_PERCENT);
     int window = chance().between(1, manners.windowMax());
     Transport attached =
         new Transport(
             world,
             opened,
             queue,
-            Transport.Protocol.ANY,
+            hasBadJobs() ? Transport.Protocol.RELEASING : Transport.Protocol.ANY,
             window,
             window,
             manners.takeMicrosMax(),
@@ -110,7 +119,7 @@ final class ConsumerClient {
     watch(thisLife, opened);
     if (manners.lifeMillisMax() > 0) {
       long micros = TimeUnit.MILLISECONDS.toMicros(chance().between(1, manners.lifeMillisMax()));
-      world.afterMicros(micros, () -> die(thisLife, opened, attached));
+      world.afterMicros(micros, () -> die(thisLife, attached));
     }
   }
 
@@ -139,13 +148,13 @@ final class ConsumerClient {
     }
   }
 
-  private void die(int thisLife, Connection opened, Transport attached) {
+  private void die(int thisLife, Transport attached) {
     if (thisLife != life || stopped) {
       return;
     }
     Faults faults = world.faults();
     faults.count(FaultKind.CLIENT_DIED);
-    opened.breakOff();
+    attached.connection().breakOff();
     if (faults.strikesPercent(faults.rates().halfOpenPercent())) {
       faults.count(FaultKind.HALF_OPEN);
       attached.halfOpen(chance().skewed(0, 50));
@@ -165,6 +174,9 @@ final class ConsumerClient {
       return;
     }
     long workMicros = chance().skewed(0, manners.workMicrosMax());
+    if (hasBadJobs() && runBadJob(thisLife, held, workMicros)) {
+      return;
+    }
     if (chance().percent(manners.extendPercent())) {
       // Because the work takes longer than the lease, or the client assumes so.
       long durationMillis = chance().skewed(1, EXTENSION_MILLIS_MAX);
@@ -182,16 +194,45 @@ final class ConsumerClient {
     }
     // The next subscription still works on these messages, over another connection.
     long wholeMicros = workMicros;
+    int thisProcess = process;
     world.afterMicros(
         wholeMicros,
         () -> {
-          if (!stopped) {
+          if (!stopped && thisProcess == process) {
             settle(verb, held, 0);
             if (chance().percent(manners.repeatPercent())) {
               settle(chance().percent(50) ? Verb.ACK : Verb.NACK, held, 0);
             }
           }
         });
+  }
+
+  private boolean hasBadJobs() {
+    return scenario.has(Feature.BAD_JOBS) && !world.faults().areOver();
+  }
+
+  /** Declines a job, abandons it, or dies of it. Returns false for an ordinary job. */
+  private boolean runBadJob(int thisLife, ConsumerMessage held, long workMicros) {
+    if (isOld && held.needsNewRelease()) {
+      world.faults().count(FaultKind.JOB_DECLINED);
+      settle(Verb.NACK, held, 0, held.decline());
+    } else if (held.isPoison()) {
+      world.afterMicros(workMicros, () -> crash(thisLife));
+    } else if (chance().percent(HANG_PERCENT)) {
+      world.faults().count(FaultKind.JOB_ABANDONED);
+      world.afterMicros(workMicros, () -> settle(Verb.NACK, held, 0, NackKind.ABANDONED));
+    } else {
+      return false;
+    }
+    return true;
+  }
+
+  private void crash(int thisLife) {
+    if (thisLife == life && transport != null) {
+      world.faults().count(FaultKind.WORKER_KILLED);
+      process++;
+      die(thisLife, transport);
+    }
   }
 
   private void settleLate(Verb verb, ConsumerMessage held) {
@@ -206,6 +247,12 @@ final class ConsumerClient {
   }
 
   private void settle(Verb verb, ConsumerMessage held, long durationMillis) {
+    boolean hasVerdict = verb == Verb.NACK && chance().percent(manners.verdictPercent());
+    settle(
+        verb, held, durationMillis, hasVerdict ? NackKind.of(drawVerdict(held)) : NackKind.PLAIN);
+  }
+
+  private void settle(Verb verb, ConsumerMessage held, long durationMillis, NackKind kind) {
     Connection current = connection;
     if (current == null || !current.isOpen()) {
       Endpoint node = cluster.nodeToCall();
@@ -223,7 +270,7 @@ final class ConsumerClient {
         verb,
         lease,
         durationMillis,
-        verb == Verb.NACK && chance().percent(manners.verdictPercent()) ? drawVerdict(held) : null,
+        kind,
         answer -> {
           if (answer == AuditedAnswer.REFUSED || answer == AuditedAnswer.UNKNOWN) {
             settleAgain(verb, held, durationMillis);

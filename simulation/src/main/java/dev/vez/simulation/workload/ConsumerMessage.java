@@ -4,6 +4,7 @@ import dev.vez.domain.id.LeaseId;
 import dev.vez.domain.id.MessageId;
 import dev.vez.domain.message.LimitAmount;
 import dev.vez.domain.message.WorkReport;
+import dev.vez.ports.delivery.Verdict;
 import java.util.List;
 
 /**
@@ -25,6 +26,21 @@ record ConsumerMessage(
     LeaseId lease,
     long leaseMillis,
     List<LimitAmount> amounts) {
+
+  /** Whether only workers of a new release can run the job. */
+  boolean needsNewRelease() {
+    return number % 5 == 2;
+  }
+
+  /** Returns the nack of a worker of an old release. */
+  NackKind decline() {
+    return NackKind.of(new Verdict.Decline(/* isUnknownType= */ number % 2 == 0));
+  }
+
+  /** Whether the job kills each worker that runs it. */
+  boolean isPoison() {
+    return number % 11 == 3;
+  }
 
   /**
    * Returns what the consumer reports with its ack: nothing, or a time that may be wrong and up to

@@ -43,7 +43,10 @@ public enum Feature {
   ERASURES,
 
   /** Schedules have jitter, which nodes must reject until all of them are upgraded. */
-  JITTER;
+  JITTER,
+
+  /** Workers decline jobs of a newer release, abandon jobs that hang, and are killed by jobs. */
+  BAD_JOBS;
 
   private static final int PERCENT = 35;
   private static final int GROUPS_PERCENT = 55;

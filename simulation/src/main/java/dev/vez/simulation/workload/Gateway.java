@@ -17,7 +17,6 @@ import dev.vez.ports.api.SettingsAdmin;
 import dev.vez.ports.delivery.SettleInput;
 import dev.vez.ports.delivery.Settled;
 import dev.vez.ports.delivery.Settlement;
-import dev.vez.ports.delivery.Verdict;
 import dev.vez.ports.result.Rejection;
 import dev.vez.ports.result.Result;
 import dev.vez.simulation.audit.AuditedAnswer;
@@ -115,17 +114,17 @@ final class Gateway {
       LeaseId lease,
       long durationMillis,
       Consumer<AuditedAnswer> onAnswer) {
-    settle(connection, held, verb, lease, durationMillis, null, onAnswer);
+    settle(connection, held, verb, lease, durationMillis, NackKind.PLAIN, onAnswer);
   }
 
-  /** Settles a message, with a verdict if it is a nack. */
+  /** Settles a message. Only a nack uses {@code kind}. */
   void settle(
       Connection connection,
       ConsumerMessage held,
       Verb verb,
       LeaseId lease,
       long durationMillis,
-      @Nullable Verdict verdict,
+      NackKind kind,
       Consumer<AuditedAnswer> onAnswer) {
     Event.SettleCalled called =
         new Event.SettleCalled(
@@ -137,7 +136,8 @@ final class Gateway {
             held.id(),
             lease,
             durationMillis,
-            verdict);
+            kind.verdict(),
+            kind.isAbandoned());
     connection.toNode(
         () -> call(connection, called, () -> settle(connection, held, called), onAnswer));
   }
@@ -148,7 +148,9 @@ final class Gateway {
     Settlement settlement =
         switch (call.verb()) {
           case ACK -> new Settlement.Ack(message, held.report());
-          case NACK -> new Settlement.Nack(message, "", WorkReport.NONE, call.verdict());
+          case NACK ->
+              new Settlement.Nack(
+                  message, "", WorkReport.NONE, call.verdict(), "", call.isAbandoned(), "");
           case EXTEND -> new Settlement.Extend(message, call.durationMillis());
         };
     return connection

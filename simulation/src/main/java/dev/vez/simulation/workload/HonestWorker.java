@@ -20,8 +20,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * A worker that does what the documentation asks of it, as the Java client does: it reports which
  * jobs it starts, extends their leases while it works, continues over another connection if one
- * breaks, and settles each job until the broker has answered. With {@code fila.v1} it can only
- * settle jobs.
+ * breaks, and settles each job until the broker has answered. It declines jobs that it cannot run,
+ * and abandons those that hang. With {@code fila.v1} it can only settle jobs.
  */
 final class HonestWorker {
 
@@ -59,6 +59,8 @@ final class HonestWorker {
     /** How it ended, null while the worker is working on it. */
     @Nullable Verb ended;
 
+    NackKind nack = NackKind.PLAIN;
+
     Job(ConsumerMessage held, long nowMicros) {
       this.held = held;
       leased(held, nowMicros);
@@ -85,6 +87,9 @@ final class HonestWorker {
   private final WorkerPlan plan;
   private final int window;
 
+  /** Whether it runs an old release. */
+  private final boolean isOld;
+
   /** Messages that wait for a handler. */
   private final ArrayDeque<Job> waiting = new ArrayDeque<>();
 
@@ -109,12 +114,19 @@ final class HonestWorker {
   /** Virtual time until which the worker is suspended. */
   private long resumedAtMicros;
 
-  HonestWorker(World world, ClusterView cluster, Gateway gateway, String queue, WorkerPlan plan) {
+  HonestWorker(
+      World world,
+      ClusterView cluster,
+      Gateway gateway,
+      String queue,
+      WorkerPlan plan,
+      boolean isOld) {
     this.world = world;
     this.cluster = cluster;
     this.gateway = gateway;
     this.queue = queue;
     this.plan = plan;
+    this.isOld = isOld;
     this.window =
         isFila() ? FILA_WINDOW : plan.handlers() + world.chance().between(1, PREFETCH_MAX);
   }
@@ -291,19 +303,31 @@ final class HonestWorker {
     started = job.held.lease();
     startedMicros = nowMicros();
     report(started);
+    if (isOld && !isFila() && job.held.needsNewRelease()) {
+      world.faults().count(FaultKind.JOB_DECLINED);
+      handling--;
+      job.ended = Verb.NACK;
+      job.nack = job.held.decline();
+      settleOrExtend(job);
+      return;
+    }
     extendWhenDue(job);
     long longest = isOutage() ? RETRY_MICROS_MAX : plan.jobMicrosMax();
     after(chance().skewed(0, longest), () -> finish(job));
   }
 
   private void finish(Job job) {
+    if (job.held.isPoison() && !isFila()) {
+      crash(job);
+      return;
+    }
     long number = job.held.number();
     boolean isHopeless = number % HOPELESS_ONE_IN == 0;
     boolean hasFailed = isHopeless || isOutage();
     world.happened(new Event.JobEnded(number, hasFailed, isHopeless));
-    if (isHopeless && !isFila() && begun.size() == 1 && chance().percent(50)) {
-      crash();
-      return;
+    if (isHopeless && !isFila() && chance().percent(50)) {
+      world.faults().count(FaultKind.JOB_ABANDONED);
+      job.nack = NackKind.ABANDONED;
     }
     handling--;
     job.ended = hasFailed ? Verb.NACK : Verb.ACK;
@@ -311,9 +335,19 @@ final class HonestWorker {
     startNext();
   }
 
-  /** The job crashes its worker, which restarts without its state. */
-  private void crash() {
-    world.faults().count(FaultKind.CLIENT_DIED);
+  /**
+   * A job kills its worker, which restarts without its state. It waits until no settlement is
+   * pending, because a job that is done but not acked would rightly run again.
+   */
+  private void crash(Job culprit) {
+    if (begun.values().stream().anyMatch(job -> job.ended != null)) {
+      after(RETRY_MICROS_MAX, () -> crash(culprit));
+      return;
+    }
+    world.faults().count(FaultKind.WORKER_KILLED);
+    begun
+        .values()
+        .forEach(job -> world.happened(new Event.JobLost(job.held.number(), job.held.isPoison())));
     lives++;
     handling = 0;
     begun.clear();
@@ -366,7 +400,13 @@ final class HonestWorker {
     }
     LeaseId lease = isFila() && verb == Verb.ACK ? LeaseId.NONE : job.held.lease();
     gateway.settle(
-        current, job.held, verb, lease, 0, answer -> awake(() -> answered(job, lease, answer)));
+        current,
+        job.held,
+        verb,
+        lease,
+        0,
+        job.nack,
+        answer -> awake(() -> answered(job, lease, answer)));
   }
 
   private void answered(Job job, LeaseId lease, AuditedAnswer answer) {

@@ -75,6 +75,9 @@ public record Scenario(
   /** After several failures, a message may be delayed for minutes. */
   private static final long DRAIN_MILLIS_MAX = 600_000;
 
+  /** A lease may be lost after faults have ended, and only then does its delay begin. */
+  private static final long LOST_LEASE_MILLIS_MAX = 120_000;
+
   /** How long a worker can pause a shared limit. */
   private static final long LIMIT_PAUSE_MILLIS_MAX = 600_000;
 
@@ -397,6 +400,7 @@ public record Scenario(
   public long drainMillisMax() {
     return workers == null
         ? DRAIN_MILLIS_MAX
+            + LOST_LEASE_MILLIS_MAX
             + DRAIN_MILLIS_PER_MESSAGE * messagesMax
             + (has(Feature.UNUSUAL_REQUESTS) ? LIMIT_PAUSE_MILLIS_MAX : 0)
         : WORKERS_DRAIN_MILLIS_MAX + messagesMax * workers.jobMicrosMax() / 1_000;

@@ -32,6 +32,9 @@ final class Transport implements DeliverySink {
   enum Protocol {
     /** Any combination of the options. */
     ANY,
+
+    /** Like {@link #ANY}, but an expired lease always counts as a loss. */
+    RELEASING,
     /** {@code fila.v1}: messages arrive as fast as the client reads them. */
     FILA,
     /** {@code vez.v1}: the client grants credit. */
@@ -102,6 +105,10 @@ final class Transport implements DeliverySink {
     return number;
   }
 
+  Connection connection() {
+    return connection;
+  }
+
   String queue() {
     return queue;
   }
@@ -115,7 +122,7 @@ final class Transport implements DeliverySink {
     return switch (protocol) {
       case ANY -> number % 3 == 0; // Random enough, and no other decision depends on it.
       case FILA -> false;
-      case VEZ -> true;
+      case RELEASING, VEZ -> true;
     };
   }
 
@@ -241,6 +248,7 @@ final class Transport implements DeliverySink {
             delivery.tenant(),
             delivery.message().published(),
             delivery.message().attempts(),
+            delivery.message().setbacks().losses(),
             delivery.leaseMillis(),
             Amounts.of(delivery.message()),
             delivery.message().lane().isActive(),

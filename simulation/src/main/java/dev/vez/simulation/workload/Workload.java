@@ -132,7 +132,7 @@ public final class Workload {
   private void startWorkers(WorkerPlan plan) {
     String queue = scenario.queues().getFirst().name();
     for (int i = 0; i < plan.workers(); i++) {
-      new HonestWorker(world, cluster, gateway, queue, plan).start();
+      new HonestWorker(world, cluster, gateway, queue, plan, /* isOld= */ i % 2 == 1).start();
     }
     if (plan.brokerSuspendedMillisMax() > 0) {
       suspendLater(plan);

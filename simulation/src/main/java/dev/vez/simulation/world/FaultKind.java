@@ -33,6 +33,15 @@ public enum FaultKind {
   REQUEST_LOST,
   ANSWER_LOST,
   CLIENT_DIED,
+  /** A job kills its worker. */
+  WORKER_KILLED,
+
+  /** A worker abandons a job that hangs. */
+  JOB_ABANDONED,
+
+  /** A worker of an old release declines a job. */
+  JOB_DECLINED,
+
   /** The connection of a worker breaks. */
   CONNECTION_BROKEN,
   /** A worker is suspended for a while. */

@@ -1,5 +1,6 @@
 package dev.vez.simulation.world;
 
+import dev.vez.domain.command.FailLeases;
 import dev.vez.domain.command.NackMessage;
 import dev.vez.domain.command.NackVerdict;
 import dev.vez.domain.command.PauseDeliveries;
@@ -374,11 +375,17 @@ final class LaneRules {
             switch (nack.verdict()) {
               case NackVerdict.Retry retry -> retry.delayMillis();
               case NackVerdict.Snooze snooze -> snooze.delayMillis();
-              case NackVerdict.Decline _ -> 600_000;
+              case NackVerdict.Decline _ ->
+                  FailurePlan.declineMillisMax(message.setbacks().declines() + 1);
               case NackVerdict.Pause pause -> pause.delayMillis();
               case NackVerdict.Backoff _, NackVerdict.DeadLetter _ -> 0;
             };
         millis = Math.max(millis, chosen);
+        millis = Math.max(millis, nack.isAbandoned() ? FailurePlan.ABANDONED_MILLIS_MIN : 0);
+      } else if (each.command() instanceof FailLeases fail
+          && fail.lostWorker() != null
+          && fail.messages().stream().anyMatch(it -> it.id().equals(message.id()))) {
+        millis = Math.max(millis, FailurePlan.lossMillisMax(message.setbacks().losses() + 1));
       }
     }
     return millis;

@@ -175,6 +175,7 @@ final class MessageLedger {
   private final StopRules stops = new StopRules(this::misstep, answers);
   private final BatchRules batches = new BatchRules(this::misstep, entry, answers);
   private final RetryRules retries = new RetryRules(this::misstep, entry);
+  private final SetbackRules setbacks = new SetbackRules(this::misstep, entry);
   private final LaneRules lanes = new LaneRules(this::misstep, batches, retries);
   private final ConflictRules conflicts =
       new ConflictRules(this::misstep, entry, batches, stops, answers);
@@ -579,9 +580,31 @@ final class MessageLedger {
             }
             judgeStep(step.before, now, nacks);
             stops.judgeStep(step.before, now);
+            if (step.before != null) {
+              judgeSetbacks(step.before, now, isReturned(step.before, released, detached));
+            }
             lanes.judgeStep(step.before, now, nacked.containsKey(message));
           }
         });
+  }
+
+  private void judgeSetbacks(Standing before, Standing now, boolean mayBeReleased) {
+    if (before.state() != State.LEASED || now.lease().equals(before.lease())) {
+      setbacks.judgeUnchanged(before, now);
+      return;
+    }
+    List<Integer> limits =
+        Stream.concat(
+                Stream.of(attemptsMaxOf(before.queue())),
+                earlierAttemptsMax.getOrDefault(before.queue(), List.of()).stream())
+            .map(this::inForce)
+            .toList();
+    setbacks.judgeEnd(
+        before,
+        now,
+        commands,
+        mayBeReleased || stops.mayBeStopped(before),
+        new SetbackRules.Policy(limits, hasDeadLetterQueue(before.queue())));
   }
 
   private void noteRegaining() {
@@ -652,7 +675,7 @@ final class MessageLedger {
             || batches.isCancelled(before.traits().batch())
             || batches.isCancelledFollowUp(before.message().id())
             || mayHaveLostRegainedKey(before)
-            || ((before.attempts() > 0 || before.state() == State.LEASED)
+            || ((before.message().isRetry() || before.state() == State.LEASED)
                 && published.mayCancelRun(before.key()))
             || published.keys.containsKey(before.key()));
   }
@@ -702,10 +725,12 @@ final class MessageLedger {
   }
 
   /**
-   * Whether the attempt does not count, because the message snoozes or one of its limits pauses.
+   * Whether the attempt does not count, because the message snoozes, is declined, or one of its
+   * limits pauses.
    */
   private static boolean isExcused(Standing standing, NackVerdict verdict) {
     return verdict instanceof NackVerdict.Snooze
+        || verdict instanceof NackVerdict.Decline
         || (verdict instanceof NackVerdict.Pause(_, var sharedLimit, _, _)
             && sharedLimit != null
             && standing.message().sharedLimits().contains(sharedLimit));
@@ -745,8 +770,9 @@ final class MessageLedger {
   }
 
   /**
-   * Checks that a counted failure increases the attempts, even after a leader change. Exempts
-   * leases that ended earlier in the same entry, or that their consumers have extended meanwhile.
+   * Checks that a counted failure increases the attempts or the losses, even after a leader change.
+   * Exempts leases that ended earlier in the same entry, or that their consumers have extended
+   * meanwhile.
    */
   private void judgeCounted(
       @Nullable Standing before,
@@ -763,7 +789,10 @@ final class MessageLedger {
                 && before.leaseState() != LeaseRecord.State.ACTIVE
                 && !isReturned(before, released, detached)
                 && nowMicros < before.untilMicros());
-    if (isCounted && before.queue().equals(now.queue()) && now.attempts() <= before.attempts()) {
+    if (isCounted
+        && before.queue().equals(now.queue())
+        && now.attempts() <= before.attempts()
+        && now.message().setbacks().losses() <= before.message().setbacks().losses()) {
       misstep(Invariant.ATTEMPTS_ONLY_GROW, before, now);
     }
   }
@@ -857,7 +886,7 @@ final class MessageLedger {
       return nowMicros;
     }
     long ofEarlier = earlier.traits().sinceMicros();
-    boolean isUpdate = earlier.attempts() == 0 && !earlier.traits().hasExpired(nowMicros);
+    boolean isUpdate = !earlier.message().isRetry() && !earlier.traits().hasExpired(nowMicros);
     MessageId message = earlier.message().id();
     // Depends on what the entry has done first.
     boolean isOpen =
@@ -1046,8 +1075,11 @@ final class MessageLedger {
   }
 
   private boolean areTooMany(int attempts, int max) {
-    int inForce = max == Setting.UNSET ? maxAttemptsOfGroup : max;
-    return inForce > 0 && attempts >= inForce;
+    return inForce(max) > 0 && attempts >= inForce(max);
+  }
+
+  private int inForce(int maxAttempts) {
+    return maxAttempts == Setting.UNSET ? maxAttemptsOfGroup : maxAttempts;
   }
 
   /** Whether a queue had a dead-letter queue before this entry and still has it. */

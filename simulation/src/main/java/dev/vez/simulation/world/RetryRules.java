@@ -49,7 +49,8 @@ final class RetryRules {
   void read(Stream<Standing> gone) {
     Stream<Standing> dropped =
         gone.filter(
-            it -> (it.attempts() > 0 || it.state() == State.LEASED) && entry.mayHaveDropped(it));
+            it ->
+                (it.message().isRetry() || it.state() == State.LEASED) && entry.mayHaveDropped(it));
     Stream<Standing> retried =
         before.isEmpty() ? Stream.empty() : entry.allBefore().filter(this::mayRetry);
     unblocked =
@@ -77,7 +78,7 @@ final class RetryRules {
   boolean mayRetry(Standing standing) {
     Sweep retry = before.get(standing.queue());
     return retry != null
-        && standing.attempts() > 0
+        && standing.message().isRetry()
         && standing.state() != State.LEASED
         && !standing.isDeadLetter()
         && retry.isAfter(standing.position())
