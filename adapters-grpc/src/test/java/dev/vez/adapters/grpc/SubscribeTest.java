@@ -23,6 +23,7 @@ import dev.vez.ports.result.Result;
 import dev.vez.protos.vez.v1.Delivery;
 import dev.vez.protos.vez.v1.Extend;
 import dev.vez.protos.vez.v1.Nack;
+import dev.vez.protos.vez.v1.NackResult;
 import dev.vez.protos.vez.v1.Pause;
 import dev.vez.protos.vez.v1.Permanent;
 import dev.vez.protos.vez.v1.RetryAfter;
@@ -359,6 +360,8 @@ class SubscribeTest {
             SettleStatus.SETTLE_STATUS_LEASE_LOST,
             SettleStatus.SETTLE_STATUS_NOT_FOUND,
             SettleStatus.SETTLE_STATUS_FAILED);
+    assertThat(answers.get(0).getNackResultsList())
+        .containsExactly(NackResult.NACK_RESULT_UNSPECIFIED);
     assertThat(answers.get(0).getFailures(0).getIndex()).isEqualTo(3);
     assertThat(answers.get(0).getFailures(0).getFailure().getReason())
         .isEqualTo("INVALID_ARGUMENT");

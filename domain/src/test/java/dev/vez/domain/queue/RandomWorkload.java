@@ -286,7 +286,8 @@ final class RandomWorkload {
       return new NackVerdict.Pause(
           random.nextInt(3_000), random.nextBoolean() ? null : anyBucket());
     }
-    return switch (random.nextInt(4)) {
+    return switch (random.nextInt(5)) {
+      case 4 -> new NackVerdict.Decline(random.nextBoolean());
       case 0 -> new NackVerdict.Retry(random.nextInt(3_000));
       case 1, 2 -> new NackVerdict.DeadLetter();
       default -> random.nextBoolean() ? NackVerdict.Retry.AT_ONCE : new NackVerdict.Backoff();

@@ -111,6 +111,31 @@ class VerdictsTest {
   }
 
   @Test
+  void shouldDeclineWithoutTheScript() {
+    assertThat(settle(nack(start(QUEUE), new Verdict.Decline(false)))).containsExactly(POSTPONED);
+
+    assertThat(seenByScript).isEmpty();
+    assertThat(node.telemetry.sums()).doesNotContainKey("q NACKED");
+  }
+
+  @Test
+  void shouldDelayAnAbandonedJobThatTheScriptRetriesAtOnce() {
+    LeasedMessage job = leased(start(QUEUE));
+
+    assertThat(
+            settle(
+                new Settlement.Nack(
+                    job, "hangs", WorkReport.NONE, null, "", true, "x".repeat(999))))
+        .containsExactly(RETRYING);
+
+    assertThat(seenByScript).hasSize(1);
+    node.scheduler.advanceMillis(59_900);
+    assertThat(sink.deliveries()).hasSize(1);
+    node.scheduler.advanceMillis(200);
+    assertThat(sink.deliveries()).hasSize(2);
+  }
+
+  @Test
   void shouldNotCountASnoozeAsANack() {
     var _ = settle(nack(start(QUEUE), new Verdict.Snooze(5_000)));
 

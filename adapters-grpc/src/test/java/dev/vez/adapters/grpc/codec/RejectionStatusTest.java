@@ -3,6 +3,8 @@ package dev.vez.adapters.grpc.codec;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.Duration;
+import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.rpc.ErrorInfo;
 import dev.vez.domain.message.BacklogPart;
 import dev.vez.ports.result.Rejection;
 import dev.vez.ports.result.Rejection.AlreadyRunning;
@@ -22,7 +24,9 @@ import dev.vez.ports.result.Rejection.ScriptFailed;
 import dev.vez.ports.result.Rejection.TenantBacklogFull;
 import io.grpc.InternalMetadata;
 import io.grpc.Status;
+import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -107,8 +111,9 @@ class RejectionStatusTest {
 
   @ParameterizedTest
   @MethodSource("rejections")
-  void shouldMapRejectionToCodeTextAndReason(
-      Rejection rejection, Status.Code code, String text, String reason) {
+  void shouldMapRejectionToCodeTextReasonAndRetryability(
+      Rejection rejection, Status.Code code, String text, String reason)
+      throws InvalidProtocolBufferException {
     Failure failure = failure(rejection);
 
     assertThat(failure.code()).isEqualTo(code);
@@ -116,6 +121,14 @@ class RejectionStatusTest {
     assertThat(failure.reason()).isEqualTo(reason);
     assertThat(failure.detailed().getCode()).isEqualTo(code.value());
     assertThat(failure.detailed().getMessage()).isEqualTo(text);
+
+    boolean isRetryable =
+        Set.of("NOT_LEADER", "DRAINING", "WRONG_GROUP", "LIMIT_REACHED").contains(reason);
+    ErrorInfo info = failure(rejection).detailed().getDetails(0).unpack(ErrorInfo.class);
+
+    assertThat(info.getMetadataMap())
+        .isEqualTo(isRetryable ? Map.of("retryable", "true") : Map.of());
+    assertThat(PublishCodec.failure(rejection).getRetryable()).isEqualTo(isRetryable);
   }
 
   @Test

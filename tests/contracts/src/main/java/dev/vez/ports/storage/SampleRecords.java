@@ -30,6 +30,7 @@ import dev.vez.domain.message.MessageTraits;
 import dev.vez.domain.message.Place;
 import dev.vez.domain.message.Recurrence;
 import dev.vez.domain.message.RowKind;
+import dev.vez.domain.message.Setbacks;
 import dev.vez.domain.record.ApiKeyRecord;
 import dev.vez.domain.record.AuthenticationRecord;
 import dev.vez.domain.record.CatalogueRecord;
@@ -237,6 +238,9 @@ public final class SampleRecords {
                 UniqueKeyState.Schedule.Runs.NONE,
                 false,
                 0)));
+    records.add(
+        new MessageRecord(
+            queue, "tenant-12", position, info(position).with(new Setbacks(315, 316, 317))));
     return records;
   }
 

@@ -9,7 +9,9 @@ import dev.vez.protos.fila.v1.AckRequest;
 import dev.vez.protos.fila.v1.ConsumeRequest;
 import dev.vez.protos.fila.v1.ConsumeResponse;
 import dev.vez.protos.fila.v1.FilaServiceGrpc;
+import dev.vez.protos.vez.v1.RetryMessagesRequest;
 import dev.vez.protos.vez.v1.Settings;
+import dev.vez.protos.vez.v1.VezAdminGrpc;
 import dev.vez.systemtests.harness.Broker;
 import dev.vez.systemtests.harness.Brokers;
 import dev.vez.systemtests.harness.NewQueue;
@@ -37,7 +39,7 @@ import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** One message among a thousand crashes every worker that receives it. */
-@Timeout(180)
+@Timeout(300)
 @Execution(ExecutionMode.CONCURRENT)
 @Tag("clients")
 class PoisonMessageIT {
@@ -45,6 +47,7 @@ class PoisonMessageIT {
   private static final int MESSAGES = 1_000;
   private static final int POISON = 100;
   private static final int ATTEMPTS_MAX = 2;
+  private static final int LOSSES_MAX = 10;
 
   @RegisterExtension static final Brokers brokers = new Brokers();
 
@@ -58,16 +61,23 @@ class PoisonMessageIT {
   }
 
   @Test
-  void shouldDeadLetterItAtTheLimitIfWorkersSubscribe(@TempDir Path folder) throws Exception {
+  void shouldDeadLetterItAtTheTenthLossIfWorkersSubscribe(@TempDir Path folder) throws Exception {
     fill("subscribed", Duration.ofSeconds(10));
     Path log = Files.createFile(folder.resolve("processed"));
 
     int crashes = 0;
-    while (depth("subscribed") > 0 && crashes <= 2 * ATTEMPTS_MAX) {
+    while (depth("subscribed") > 0 && crashes <= 2 * LOSSES_MAX) {
       Process worker = PoisonedWorker.start(broker.url(), "subscribed", log);
       try {
         while (!worker.waitFor(200, TimeUnit.MILLISECONDS) && depth("subscribed") > 0) {
-          // The same worker waits for the leases of the one that has crashed.
+          // The worker waits for the leases of the one that has crashed, but not for their delays.
+          var _ =
+              client
+                  .call(
+                      VezAdminGrpc.getRetryMessagesMethod(),
+                      RetryMessagesRequest.newBuilder().setQueue("subscribed").build())
+                  .toCompletableFuture()
+                  .join();
         }
         if (!worker.isAlive()) {
           assertThat(worker.exitValue()).isEqualTo(PoisonedWorker.CRASHED);
@@ -78,9 +88,10 @@ class PoisonMessageIT {
       }
     }
 
-    assertThat(crashes).isBetween(ATTEMPTS_MAX, ATTEMPTS_MAX + 1);
+    assertThat(crashes).isBetween(LOSSES_MAX, LOSSES_MAX + 1);
     assertThat(new TreeSet<>(Files.readAllLines(log))).hasSize(MESSAGES - 1);
-    assertOnlyPoisonIsDead("subscribed");
+    assertThat(onlyDeadLetter("subscribed").headers().get("vez-failure"))
+        .startsWith("its worker was lost 10 times while this job was running (last worker: ");
   }
 
   @Test
@@ -96,7 +107,7 @@ class PoisonMessageIT {
     // On a slow machine, a lease may expire before its message is processed.
     assertThat(crashes).isPositive();
     assertThat(processed).hasSize(MESSAGES - 1);
-    assertOnlyPoisonIsDead("consumed");
+    assertThat(onlyDeadLetter("consumed").attempts()).isEqualTo(ATTEMPTS_MAX);
   }
 
   /** Consumes by {@code fila.v1}. Returns true after a crash, false if no message arrives. */
@@ -155,10 +166,11 @@ class PoisonMessageIT {
     return client.queueStats(queue).toCompletableFuture().join().getDepth();
   }
 
-  private void assertOnlyPoisonIsDead(String queue) throws Exception {
+  /** Returns the only dead letter, which must be the poison message. */
+  private Job onlyDeadLetter(String queue) throws Exception {
     assertThat(depth(queue + ".dlq")).isOne();
     Job dead = client.take(queue + ".dlq", 1).getFirst();
     assertThat(dead.text()).isEqualTo(PoisonedWorker.POISON);
-    assertThat(dead.attempts()).isEqualTo(ATTEMPTS_MAX);
+    return dead;
   }
 }
