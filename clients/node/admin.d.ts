@@ -733,9 +733,14 @@ export type ExplainResponse = {
    */
   errors: ErrorGroup[];
   /**
-   * The connected workers, at most 100.
+   * The connected workers, at most 100. Those with abandoned handlers come first.
    */
   connectedWorkers: Worker[];
+  /**
+   * The jobs behind the problems DECLINED, HANDLERS_HANG and WORKERS_LOST, at most 16, by kind and then the
+   * highest count first. If the request has `tenant`, only those that list this tenant.
+   */
+  causes: ProblemCause[];
   /**
    * Number of batches whose follow-ups wait, and of recurring schedules. No other count includes them.
    */
@@ -1479,7 +1484,7 @@ export type Problem = {
    */
   summary: string;
   /**
-   * The tenant that is affected most; empty if the problem concerns the whole queue.
+   * The tenant that causes the problem, or is affected most; empty if the problem concerns the whole queue.
    */
   tenant: string;
   /**
@@ -1730,6 +1735,54 @@ export type Worker = {
    * How many jobs it runs at once; 0 if it has not said so.
    */
   concurrency: number;
+  /**
+   * How many of its handlers have ignored their stop signal, and are still running.
+   */
+  abandonedHandlers: number;
+};
+
+/**
+ * The jobs behind a problem of the workers.
+ */
+export type ProblemCause = {
+  /**
+   * DECLINED: the jobs of one type. HANDLERS_HANG: one tenant's jobs of one type. WORKERS_LOST: one job whose
+   * worker was lost at least three times.
+   */
+  kind: ProblemKind;
+  /**
+   * The type that the worker has reported; empty for none, and for WORKERS_LOST.
+   */
+  jobType: string;
+  /**
+   * For DECLINED: whether the worker has no handler for the type. Otherwise, it cannot decode the payload.
+   */
+  unknownType: boolean;
+  /**
+   * The tenants of the latest jobs, the latest first; 1 to 5.
+   */
+  tenants: string[];
+  /**
+   * The latest job. It belongs to the first of `tenants`.
+   */
+  messageId: string;
+  /**
+   * Whether that job has become a dead letter.
+   */
+  dead: boolean;
+  /**
+   * Number of declines, abandoned handlers or losses.
+   */
+  count: number;
+  /**
+   * The first 300 bytes of the latest error. Empty without admin permission for the queue.
+   */
+  error: string;
+  /**
+   * Milliseconds since the first and the latest of these events that the current leader has seen.
+   */
+  firstAgoMs: number;
+  lastAgoMs: number;
 };
 
 /**
@@ -2135,7 +2188,11 @@ export type ProblemKind =
   | 'PROBLEM_KIND_SCHEDULE_SKIPPING'
   | 'PROBLEM_KIND_BATCH_STALLED'
   | 'PROBLEM_KIND_NO_DEAD_LETTER_QUEUE'
-  | 'PROBLEM_KIND_EXPIRING';
+  | 'PROBLEM_KIND_EXPIRING'
+  | 'PROBLEM_KIND_DECLINED'
+  | 'PROBLEM_KIND_HANDLERS_HANG'
+  | 'PROBLEM_KIND_SLOTS_HELD'
+  | 'PROBLEM_KIND_WORKERS_LOST';
 
 /**
  * What the next message of a tenant waits for.

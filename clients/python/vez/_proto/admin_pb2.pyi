@@ -26,10 +26,12 @@ PROBLEM_KIND_BACKUP_OLD: ProblemKind
 PROBLEM_KIND_BATCH_STALLED: ProblemKind
 PROBLEM_KIND_BLOCKED: ProblemKind
 PROBLEM_KIND_DEAD_LETTERS: ProblemKind
+PROBLEM_KIND_DECLINED: ProblemKind
 PROBLEM_KIND_DISK_NEARLY_FULL: ProblemKind
 PROBLEM_KIND_EXPIRING: ProblemKind
 PROBLEM_KIND_FAILING: ProblemKind
 PROBLEM_KIND_GROUP_UNAVAILABLE: ProblemKind
+PROBLEM_KIND_HANDLERS_HANG: ProblemKind
 PROBLEM_KIND_LONG_RUNNING: ProblemKind
 PROBLEM_KIND_NODE_DOWN: ProblemKind
 PROBLEM_KIND_NO_DEAD_LETTER_QUEUE: ProblemKind
@@ -41,8 +43,10 @@ PROBLEM_KIND_RETRYING: ProblemKind
 PROBLEM_KIND_SCHEDULE_OVERDUE: ProblemKind
 PROBLEM_KIND_SCHEDULE_SKIPPING: ProblemKind
 PROBLEM_KIND_SHARED_LIMIT: ProblemKind
+PROBLEM_KIND_SLOTS_HELD: ProblemKind
 PROBLEM_KIND_TENANT_LIMIT: ProblemKind
 PROBLEM_KIND_UNSPECIFIED: ProblemKind
+PROBLEM_KIND_WORKERS_LOST: ProblemKind
 QUEUE_STATE_DELIVERING: QueueState
 QUEUE_STATE_NO_WORKER: QueueState
 QUEUE_STATE_PAUSED: QueueState
@@ -342,8 +346,9 @@ class ExplainRequest(_message.Message):
     def __init__(self, queue: _Optional[str] = ..., tenant: _Optional[str] = ..., longest_wait_first: bool = ...) -> None: ...
 
 class ExplainResponse(_message.Message):
-    __slots__ = ["batches", "connected_workers", "dead_letters", "errors", "last_deliveries", "longest_wait_ms", "oldest_running_ms", "pending", "problems", "rates", "retrying", "running", "scheduled", "schedules", "state", "tenants", "waiting", "worker_use", "workers", "workers_wanted"]
+    __slots__ = ["batches", "causes", "connected_workers", "dead_letters", "errors", "last_deliveries", "longest_wait_ms", "oldest_running_ms", "pending", "problems", "rates", "retrying", "running", "scheduled", "schedules", "state", "tenants", "waiting", "worker_use", "workers", "workers_wanted"]
     BATCHES_FIELD_NUMBER: _ClassVar[int]
+    CAUSES_FIELD_NUMBER: _ClassVar[int]
     CONNECTED_WORKERS_FIELD_NUMBER: _ClassVar[int]
     DEAD_LETTERS_FIELD_NUMBER: _ClassVar[int]
     ERRORS_FIELD_NUMBER: _ClassVar[int]
@@ -364,6 +369,7 @@ class ExplainResponse(_message.Message):
     WORKERS_WANTED_FIELD_NUMBER: _ClassVar[int]
     WORKER_USE_FIELD_NUMBER: _ClassVar[int]
     batches: int
+    causes: _containers.RepeatedCompositeFieldContainer[ProblemCause]
     connected_workers: _containers.RepeatedCompositeFieldContainer[Worker]
     dead_letters: int
     errors: _containers.RepeatedCompositeFieldContainer[ErrorGroup]
@@ -383,7 +389,7 @@ class ExplainResponse(_message.Message):
     worker_use: _containers.RepeatedCompositeFieldContainer[WorkerUse]
     workers: int
     workers_wanted: int
-    def __init__(self, state: _Optional[_Union[QueueState, str]] = ..., workers: _Optional[int] = ..., waiting: _Optional[_Iterable[_Union[WaitingTenants, _Mapping]]] = ..., tenants: _Optional[_Iterable[_Union[TenantStatus, _Mapping]]] = ..., pending: _Optional[int] = ..., running: _Optional[int] = ..., longest_wait_ms: _Optional[int] = ..., dead_letters: _Optional[int] = ..., worker_use: _Optional[_Iterable[_Union[WorkerUse, _Mapping]]] = ..., last_deliveries: _Optional[_Iterable[str]] = ..., workers_wanted: _Optional[int] = ..., oldest_running_ms: _Optional[int] = ..., scheduled: _Optional[int] = ..., retrying: _Optional[int] = ..., problems: _Optional[_Iterable[_Union[Problem, _Mapping]]] = ..., rates: _Optional[_Union[Rates, _Mapping]] = ..., errors: _Optional[_Iterable[_Union[ErrorGroup, _Mapping]]] = ..., connected_workers: _Optional[_Iterable[_Union[Worker, _Mapping]]] = ..., batches: _Optional[int] = ..., schedules: _Optional[int] = ...) -> None: ...
+    def __init__(self, state: _Optional[_Union[QueueState, str]] = ..., workers: _Optional[int] = ..., waiting: _Optional[_Iterable[_Union[WaitingTenants, _Mapping]]] = ..., tenants: _Optional[_Iterable[_Union[TenantStatus, _Mapping]]] = ..., pending: _Optional[int] = ..., running: _Optional[int] = ..., longest_wait_ms: _Optional[int] = ..., dead_letters: _Optional[int] = ..., worker_use: _Optional[_Iterable[_Union[WorkerUse, _Mapping]]] = ..., last_deliveries: _Optional[_Iterable[str]] = ..., workers_wanted: _Optional[int] = ..., oldest_running_ms: _Optional[int] = ..., scheduled: _Optional[int] = ..., retrying: _Optional[int] = ..., problems: _Optional[_Iterable[_Union[Problem, _Mapping]]] = ..., rates: _Optional[_Union[Rates, _Mapping]] = ..., errors: _Optional[_Iterable[_Union[ErrorGroup, _Mapping]]] = ..., connected_workers: _Optional[_Iterable[_Union[Worker, _Mapping]]] = ..., causes: _Optional[_Iterable[_Union[ProblemCause, _Mapping]]] = ..., batches: _Optional[int] = ..., schedules: _Optional[int] = ...) -> None: ...
 
 class GetConfigRequest(_message.Message):
     __slots__ = ["key"]
@@ -757,6 +763,30 @@ class Problem(_message.Message):
     unique_key: str
     def __init__(self, kind: _Optional[_Union[ProblemKind, str]] = ..., critical: bool = ..., summary: _Optional[str] = ..., tenant: _Optional[str] = ..., shared_limit: _Optional[str] = ..., duration_ms: _Optional[int] = ..., lane: _Optional[str] = ..., unique_key: _Optional[str] = ...) -> None: ...
 
+class ProblemCause(_message.Message):
+    __slots__ = ["count", "dead", "error", "first_ago_ms", "job_type", "kind", "last_ago_ms", "message_id", "tenants", "unknown_type"]
+    COUNT_FIELD_NUMBER: _ClassVar[int]
+    DEAD_FIELD_NUMBER: _ClassVar[int]
+    ERROR_FIELD_NUMBER: _ClassVar[int]
+    FIRST_AGO_MS_FIELD_NUMBER: _ClassVar[int]
+    JOB_TYPE_FIELD_NUMBER: _ClassVar[int]
+    KIND_FIELD_NUMBER: _ClassVar[int]
+    LAST_AGO_MS_FIELD_NUMBER: _ClassVar[int]
+    MESSAGE_ID_FIELD_NUMBER: _ClassVar[int]
+    TENANTS_FIELD_NUMBER: _ClassVar[int]
+    UNKNOWN_TYPE_FIELD_NUMBER: _ClassVar[int]
+    count: int
+    dead: bool
+    error: str
+    first_ago_ms: int
+    job_type: str
+    kind: ProblemKind
+    last_ago_ms: int
+    message_id: str
+    tenants: _containers.RepeatedScalarFieldContainer[str]
+    unknown_type: bool
+    def __init__(self, kind: _Optional[_Union[ProblemKind, str]] = ..., job_type: _Optional[str] = ..., unknown_type: bool = ..., tenants: _Optional[_Iterable[str]] = ..., message_id: _Optional[str] = ..., dead: bool = ..., count: _Optional[int] = ..., error: _Optional[str] = ..., first_ago_ms: _Optional[int] = ..., last_ago_ms: _Optional[int] = ...) -> None: ...
+
 class PurgeMessagesRequest(_message.Message):
     __slots__ = ["error", "lane", "older_than_ms", "queue", "reset", "tenant"]
     ERROR_FIELD_NUMBER: _ClassVar[int]
@@ -1070,20 +1100,22 @@ class WaitingTenants(_message.Message):
     def __init__(self, reason: _Optional[_Union[WaitReason, str]] = ..., shared_limit: _Optional[str] = ..., tenants: _Optional[int] = ..., limit: _Optional[_Union[LimitStatus, _Mapping]] = ...) -> None: ...
 
 class Worker(_message.Message):
-    __slots__ = ["address", "api_key", "client", "concurrency", "name", "running_ms"]
+    __slots__ = ["abandoned_handlers", "address", "api_key", "client", "concurrency", "name", "running_ms"]
+    ABANDONED_HANDLERS_FIELD_NUMBER: _ClassVar[int]
     ADDRESS_FIELD_NUMBER: _ClassVar[int]
     API_KEY_FIELD_NUMBER: _ClassVar[int]
     CLIENT_FIELD_NUMBER: _ClassVar[int]
     CONCURRENCY_FIELD_NUMBER: _ClassVar[int]
     NAME_FIELD_NUMBER: _ClassVar[int]
     RUNNING_MS_FIELD_NUMBER: _ClassVar[int]
+    abandoned_handlers: int
     address: str
     api_key: str
     client: str
     concurrency: int
     name: str
     running_ms: int
-    def __init__(self, address: _Optional[str] = ..., api_key: _Optional[str] = ..., client: _Optional[str] = ..., running_ms: _Optional[int] = ..., name: _Optional[str] = ..., concurrency: _Optional[int] = ...) -> None: ...
+    def __init__(self, address: _Optional[str] = ..., api_key: _Optional[str] = ..., client: _Optional[str] = ..., running_ms: _Optional[int] = ..., name: _Optional[str] = ..., concurrency: _Optional[int] = ..., abandoned_handlers: _Optional[int] = ...) -> None: ...
 
 class WorkerUse(_message.Message):
     __slots__ = ["others_ms", "tenants"]

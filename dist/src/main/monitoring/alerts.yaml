@@ -159,12 +159,44 @@ groups:
           description: The certificate for {{ $labels.connections }} expires in {{ $value | humanizeDuration }} (negative if it has expired). After expiry, new connections fail.
           runbook_url: docs/operations/alerts.md#vezcertificateexpires
 
+      - alert: VezWorkersLost
+        # The range bridges leader changes: the new leader learns of a suspect at its next loss.
+        expr: max by (job, queue) (max_over_time(vez_queue_problem_age_seconds{kind="workers_lost", critical="true"}[10m]))
+        labels:
+          severity: critical
+        annotations:
+          summary: A job in queue {{ $labels.queue }} may be killing its workers
+          description: Its worker was lost at least three times while it was running. Each loss interrupts other jobs too.
+          runbook_url: docs/operations/alerts.md#vezworkerslost
+
+      - alert: VezSlotsHeld
+        expr: max by (job, queue) (vez_queue_problem_age_seconds{kind="slots_held", critical="true"})
+        for: 2m
+        labels:
+          severity: critical
+        annotations:
+          summary: Long-running jobs hold all slots of queue {{ $labels.queue }}
+          description: Other tenants are waiting, and no slot has become free for {{ $value | humanizeDuration }}.
+          runbook_url: docs/operations/alerts.md#vezslotsheld
+
+      - alert: VezJobsDeclined
+        # Only a warning: the jobs are safe, and any producer can publish an unknown type.
+        # The range bridges leader changes, after which the broker waits five minutes again.
+        expr: max by (job, queue) (max_over_time(vez_queue_problem_age_seconds{kind="declined", critical="true"}[6m]))
+        labels:
+          severity: warning
+        annotations:
+          summary: No worker of queue {{ $labels.queue }} runs the jobs of one type
+          description: Workers have been declining them for {{ $value | humanizeDuration }}. Vez does not route by type, so specialised workers need their own queues.
+          runbook_url: docs/operations/alerts.md#vezjobsdeclined
+
       - alert: VezQueueStuck
         # Messages wait, workers are connected, and nothing was delivered.
         expr: |-
           vez_queue_oldest_pending_age_seconds > 900
             and vez_queue_workers > 0
             unless on (job, queue) sum by (job, queue) (rate(vez_messages_delivered_total[10m])) > 0
+            unless on (job, queue) vez_queue_problem_age_seconds{kind="slots_held", critical="true"}
         for: 5m
         labels:
           severity: warning

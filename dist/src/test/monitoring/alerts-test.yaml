@@ -319,6 +319,47 @@ tests:
           - labels: '{alertname="VezMemoryLow"}'
             value: 1
 
+  - name: VezWorkersLost
+    interval: 1m
+    input_series:
+      - series: 'vez_queue_problem_age_seconds{job="vez", instance="a:9464", queue="orders", kind="workers_lost", critical="true"}'
+        values: '0+60x20 stale'
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 25m
+        exp_samples:
+          - labels: '{alertname="VezWorkersLost"}'
+            value: 1
+
+  # VezQueueStuck would only repeat it.
+  - name: VezSlotsHeld
+    interval: 1m
+    input_series:
+      - series: 'vez_queue_problem_age_seconds{job="vez", instance="a:9464", queue="orders", kind="slots_held", critical="true"}'
+        values: '600+60x40'
+      - series: 'vez_queue_oldest_pending_age_seconds{job="vez", instance="a:9464", queue="orders"}'
+        values: '0+60x40'
+      - series: 'vez_queue_workers{job="vez", instance="a:9464", queue="orders"}'
+        values: '2x40'
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 30m
+        exp_samples:
+          - labels: '{alertname="VezSlotsHeld"}'
+            value: 1
+
+  - name: VezJobsDeclined
+    interval: 1m
+    input_series:
+      - series: 'vez_queue_problem_age_seconds{job="vez", instance="a:9464", queue="orders", kind="declined", critical="true"}'
+        values: '300+60x20 stale'
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 25m
+        exp_samples:
+          - labels: '{alertname="VezJobsDeclined"}'
+            value: 1
+
   - name: VezQueueStuck
     interval: 1m
     input_series:
@@ -813,6 +854,27 @@ tests:
     input_series:
       - series: 'vez_certificate_expiry_timestamp_seconds{job="vez", instance="a:9464"}'
         values: '1296000x60'
+    promql_expr_test: *silence
+
+  - name: VezWorkersLost stays silent for a crash without a suspect
+    interval: 1m
+    input_series:
+      - series: 'vez_queue_problem_age_seconds{job="vez", instance="a:9464", queue="orders", kind="workers_lost", critical="false"}'
+        values: '0+60x9 stale'
+    promql_expr_test: *silence
+
+  - name: VezSlotsHeld stays silent while only the holder waits
+    interval: 1m
+    input_series:
+      - series: 'vez_queue_problem_age_seconds{job="vez", instance="a:9464", queue="orders", kind="slots_held", critical="false"}'
+        values: '600+60x50'
+    promql_expr_test: *silence
+
+  - name: VezJobsDeclined stays silent while a canary runs the type
+    interval: 1m
+    input_series:
+      - series: 'vez_queue_problem_age_seconds{job="vez", instance="a:9464", queue="orders", kind="declined", critical="false"}'
+        values: '0+60x60'
     promql_expr_test: *silence
 
   - name: VezQueueStuck stays silent while messages are delivered

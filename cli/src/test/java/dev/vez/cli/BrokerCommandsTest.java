@@ -1076,6 +1076,22 @@ final class BrokerCommandsTest {
   }
 
   @Test
+  void shouldStopAllRunningJobsOfATenant() {
+    assertThat(vez("stop", "mail", "--all").err())
+        .contains("either an ID, or a --tenant and --all");
+    PeekMessagesResponse.Builder running = PeekMessagesResponse.newBuilder();
+    running.addMessagesBuilder().getMessageBuilder().setId("id-1");
+    running.addMessagesBuilder().getMessageBuilder().setId("id-2");
+    broker.peeked.add(running.build());
+
+    assertThat(vez("stop", "mail", "--tenant", "acme", "--all"))
+        .isEqualTo(printed("Told job id-1 to stop\nTold job id-2 to stop\n"));
+    assertThat(broker.requests.iterator().next())
+        .isInstanceOfSatisfying(
+            PeekMessagesRequest.class, peek -> assertThat(peek.getTenant()).isEqualTo("acme"));
+  }
+
+  @Test
   void shouldCancelMessagesAndStopJobs() {
     assertThat(vez("cancel", "mail", "--tenant", "acme", "--all").err()).contains("add --yes");
     assertThat(vez("cancel", "mail", "--tenant", "acme", "--all", "--yes"))

@@ -68,7 +68,15 @@ final class FakeQueueAdmin implements QueueAdmin {
   public CompletionStage<Result<Explanation>> explain(String queue, @Nullable String tenant) {
     Diagnosis nothing =
         new Diagnosis(
-            0, DelayedCounts.NONE, List.of(), Rates.NONE, Map.of(), Map.of(), List.of(), List.of());
+            0,
+            DelayedCounts.NONE,
+            List.of(),
+            List.of(),
+            Rates.NONE,
+            Map.of(),
+            Map.of(),
+            List.of(),
+            List.of());
     return answer(new Explanation(status, 0, WorkerUse.NONE, QueueLoad.NONE, nothing));
   }
 

@@ -37,6 +37,7 @@ public final class FakeSubscription implements Subscription {
   private int disconnected;
   volatile boolean foundNothing;
   volatile LeaseId started = LeaseId.NONE;
+  volatile int abandonedHandlers;
   private volatile Runnable onHandedOver = () -> {};
 
   FakeSubscription(SubscribeRequest request, DeliverySink sink) {
@@ -99,6 +100,11 @@ public final class FakeSubscription implements Subscription {
   @Override
   public void started(LeaseId last) {
     started = last;
+  }
+
+  @Override
+  public void setAbandonedHandlers(int count) {
+    abandonedHandlers = count;
   }
 
   @Override

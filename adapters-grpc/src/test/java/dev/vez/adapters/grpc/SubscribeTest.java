@@ -446,6 +446,21 @@ class SubscribeTest {
   }
 
   @Test
+  void shouldPassOnTheAbandonedHandlersOnlyIfTheyAreSet() throws Exception {
+    Subscriber subscriber = open();
+    FakeSubscription subscription = Eventually.next(server.messaging.subscriptions);
+    subscriber.headers.get(30, TimeUnit.SECONDS);
+
+    subscriber.send(SubscribeRequest.newBuilder().setAbandonedHandlers(-1));
+    subscriber.send(SubscribeRequest.newBuilder().setStarted(token(3)));
+    Eventually.until("the start arrives", () -> !subscription.started.equals(LeaseId.NONE));
+    assertThat(subscription.abandonedHandlers).isEqualTo(Integer.MAX_VALUE);
+
+    subscriber.send(SubscribeRequest.newBuilder().setAbandonedHandlers(0));
+    Eventually.until("the handlers have ended", () -> subscription.abandonedHandlers == 0);
+  }
+
+  @Test
   void shouldTellTheEngineWhatAClientHadStartedWhenItsConnectionBroke() throws Exception {
     Subscriber subscriber = open();
     FakeSubscription subscription = Eventually.next(server.messaging.subscriptions);

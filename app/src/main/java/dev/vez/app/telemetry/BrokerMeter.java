@@ -139,6 +139,8 @@ final class BrokerMeter implements Telemetry {
       case EXPIRED -> "Messages whose lease expired while they were running";
       case DISCONNECTED -> "Messages whose worker lost its connection while they were running";
       case SNOOZED -> "Messages snoozed by a worker";
+      case DECLINED -> "Jobs declined by a worker that could not run them";
+      case ABANDONED -> "Jobs whose handler ignored its stop signal";
       case STOPPED -> "Running jobs stopped by an operator";
       case RUN_STARTED -> "Runs published by recurring schedules";
       case RUN_SKIPPED -> "Runs skipped because the previous run had not finished";

@@ -212,7 +212,8 @@ final class QueueGauges {
     for (Problem problem : queue.problems()) {
       String kind = problem.kind().name().toLowerCase(Locale.ROOT);
       problemAge.record(
-          problem.durationMillis() / 1e3, attributes.toBuilder().put("kind", kind).build());
+          problem.durationMillis() / 1e3,
+          attributes.toBuilder().put("kind", kind).put("critical", problem.isCritical()).build());
     }
     leases.record(queue.leased(), attributes);
     scheduled.record(queue.delayed() - queue.kinds().retrying(), attributes);

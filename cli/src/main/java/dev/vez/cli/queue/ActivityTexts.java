@@ -25,6 +25,7 @@ final class ActivityTexts {
     return TerminalText.of(problem.getSummary())
         + (problem.getDurationMs() < 1_000
                 || problem.getKind() == ProblemKind.PROBLEM_KIND_LONG_RUNNING
+                || problem.getKind() == ProblemKind.PROBLEM_KIND_SLOTS_HELD
             ? ""
             : " (for " + duration(problem.getDurationMs()) + ")");
   }

@@ -101,6 +101,9 @@ public final class ExplainCommand extends BrokerCommand {
   private void printForPeople(ExplainResponse explanation) {
     for (Problem problem : explanation.getProblemsList()) {
       ActivityTexts.print(List.of(problem), out());
+      explanation.getCausesList().stream()
+          .filter(cause -> cause.getKind() == problem.getKind())
+          .forEach(cause -> out().println("  " + RepairHints.of(cause)));
       RepairHints.of(problem, queue).forEach(line -> out().println("  " + line));
     }
     if (tenant == null || explanation.getState() != QueueState.QUEUE_STATE_DELIVERING) {

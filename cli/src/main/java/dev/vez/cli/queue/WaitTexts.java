@@ -3,6 +3,7 @@ package dev.vez.cli.queue;
 import dev.vez.cli.support.TerminalText;
 import dev.vez.protos.vez.v1.ExplainResponse;
 import dev.vez.protos.vez.v1.LimitStatus;
+import dev.vez.protos.vez.v1.ProblemKind;
 import dev.vez.protos.vez.v1.WaitReason;
 import dev.vez.protos.vez.v1.WaitingTenants;
 import dev.vez.protos.vez.v1.Worker;
@@ -18,15 +19,19 @@ final class WaitTexts {
   /** Describes how much work a queue has. */
   static String load(ExplainResponse explanation) {
     String oldest = duration(Duration.ofMillis(explanation.getOldestRunningMs()));
-    return "%d pending, %d running%s%s, %d %s wanted"
+    long wanted = explanation.getWorkersWanted();
+    // Jobs that hold all slots would take those of further workers too.
+    boolean areSlotsHeld =
+        explanation.getProblemsList().stream()
+            .anyMatch(problem -> problem.getKind() == ProblemKind.PROBLEM_KIND_SLOTS_HELD);
+    return "%d pending, %d running%s%s%s"
         .formatted(
             explanation.getPending(),
             explanation.getRunning(),
             explanation.getRunning() == 0 ? "" : " (the oldest for " + oldest + ")",
             notDue(explanation.getRetrying(), explanation.getScheduled())
                 + JobTexts.counts(explanation.getBatches(), explanation.getSchedules()),
-            explanation.getWorkersWanted(),
-            explanation.getWorkersWanted() == 1 ? "worker" : "workers");
+            areSlotsHeld ? "" : ", " + wanted + (wanted == 1 ? " worker" : " workers") + " wanted");
   }
 
   /** Returns a suffix such as ", 2 retrying, 5 scheduled". Omits counts of zero. */
@@ -99,7 +104,10 @@ final class WaitTexts {
                 isNamed ? worker.getAddress() : "",
                 worker.getApiKey(),
                 worker.getClient(),
-                worker.getConcurrency() == 0 ? "" : "concurrency " + worker.getConcurrency())
+                worker.getConcurrency() == 0 ? "" : "concurrency " + worker.getConcurrency(),
+                worker.getAbandonedHandlers() == 0
+                    ? ""
+                    : "abandoned handlers " + worker.getAbandonedHandlers())
             .filter(text -> !text.isEmpty())
             .collect(Collectors.joining(", "));
     return TerminalText.of(

@@ -64,6 +64,11 @@ record CheckedSubscription(Caller caller, Subscription subscription) implements 
   }
 
   @Override
+  public void setAbandonedHandlers(int count) {
+    subscription.setAbandonedHandlers(count);
+  }
+
+  @Override
   public void started(LeaseId last) {
     subscription.started(last);
   }

@@ -2,10 +2,12 @@ package dev.vez.engine.activity;
 
 import dev.vez.domain.effect.Effect;
 import dev.vez.domain.effect.MessagesDropped;
+import dev.vez.domain.id.MessageId;
 import dev.vez.domain.id.QueueId;
 import dev.vez.domain.queue.QueueQueries;
 import dev.vez.domain.queue.stats.ActivityListener;
 import dev.vez.domain.queue.stats.QueueCondition;
+import dev.vez.domain.queue.stats.WorkerIncident;
 import dev.vez.domain.record.Mutation;
 import dev.vez.engine.activity.QueueAssessment.FailingTenant;
 import dev.vez.ports.api.Diagnosis.ErrorGroup;
@@ -29,14 +31,19 @@ public final class Activity implements ActivityListener {
   /** Once there are this many error groups in total, a new group evicts one from the same queue. */
   static final int ERROR_GROUPS_MAX = 2_000;
 
+  /** The same for the declined types, hung handlers and suspects. */
+  static final int CAUSES_MAX = 2_000;
+
   private final Map<QueueId, OfQueue> queues = new HashMap<>();
 
   /** The measured tenants, in the order in which they are checked for idleness. */
   private final Deque<OfTenant> tenants = new ArrayDeque<>();
 
+  private final JobTypes jobTypes = new JobTypes();
   private final LongSupplier logTimeMicros;
   private final long sinceMillis;
   private int errorGroups;
+  private int causes;
 
   /**
    * @param logTimeMicros log time of the entry that is being applied
@@ -73,6 +80,46 @@ public final class Activity implements ActivityListener {
         queue.failing = tenant;
       }
     }
+  }
+
+  @Override
+  public void onIncident(QueueId id, String tenant, WorkerIncident incident) {
+    long nowMillis = logTimeMicros.getAsLong() / 1_000;
+    OfQueue queue = queue(id, nowMillis);
+    queue.lastWorkMillis = nowMillis;
+    if (incident instanceof WorkerIncident.Lost) {
+      queue.lost = queue.lost.plus(1, nowMillis);
+    } else if (incident instanceof WorkerIncident.Declined declined) {
+      jobTypes.watch(id);
+      var _ = jobTypes.remove(declined.message());
+    }
+    causes -= queue.causes.size();
+    queue.causes.add(incident, tenant, causes + queue.causes.size() < CAUSES_MAX, nowMillis);
+    causes += queue.causes.size();
+  }
+
+  @Override
+  public void onResolved(QueueId id, MessageId message, boolean hasSucceeded) {
+    OfQueue queue = causes == 0 ? null : queues.get(id);
+    if (queue == null || queue.causes.size() == 0) {
+      return;
+    }
+    String type = jobTypes.remove(message);
+    causes -= queue.causes.size();
+    queue.causes.resolved(message, hasSucceeded, type, logTimeMicros.getAsLong() / 1_000);
+    causes += queue.causes.size();
+    stopWatchingIfIdle(id, queue);
+  }
+
+  private void stopWatchingIfIdle(QueueId id, OfQueue queue) {
+    if (queue.causes.size() == 0) {
+      jobTypes.unwatch(id);
+    }
+  }
+
+  /** Returns where the delivery thread reports the types of jobs. */
+  public JobTypes jobTypes() {
+    return jobTypes;
   }
 
   /** Counts the messages that an entry has dropped at the end of their time to live. */
@@ -134,8 +181,10 @@ public final class Activity implements ActivityListener {
   /** Forgets the queues that an entry has deleted. */
   public void forgetDeleted(List<Mutation> mutations) {
     for (Mutation mutation : mutations) {
-      OfQueue queue = mutation instanceof Mutation.RemoveQueue(var id) ? queues.remove(id) : null;
-      if (queue != null) {
+      if (mutation instanceof Mutation.RemoveQueue(var id)
+          && queues.remove(id) instanceof OfQueue queue) {
+        jobTypes.unwatch(id);
+        causes -= queue.causes.size();
         errorGroups -= queue.errors.size();
         tenants.removeIf(each -> each.queue == queue);
       }
@@ -145,7 +194,13 @@ public final class Activity implements ActivityListener {
   /** Forgets the name, the measurements and the errors of a tenant. */
   public void forget(String tenant) {
     tenants.removeIf(each -> each.name.equals(tenant));
-    for (OfQueue queue : queues.values()) {
+    jobTypes.clear();
+    for (Map.Entry<QueueId, OfQueue> each : queues.entrySet()) {
+      OfQueue queue = each.getValue();
+      causes -= queue.causes.size();
+      queue.causes.forget(tenant);
+      causes += queue.causes.size();
+      stopWatchingIfIdle(each.getKey(), queue);
       queue.tenants.remove(tenant);
       queue.failedTenants.removeIf(tenant::equals);
       queue.failing = tenant.equals(queue.failing) ? null : queue.failing;
@@ -165,14 +220,26 @@ public final class Activity implements ActivityListener {
    * Returns a copy of the measurements of a queue, which any thread may evaluate.
    *
    * @param names the tenants to include
+   * @param abandonedHandlers how many are still running, by queue
    */
   public QueueAssessment assess(
-      QueueQueries queries, QueueCondition condition, List<String> names, long nowMillis) {
+      QueueQueries queries,
+      QueueCondition condition,
+      List<String> names,
+      Map<QueueId, Long> abandonedHandlers,
+      long nowMillis) {
     QueueId id = condition.counts().queue();
     OfQueue queue = queues.get(id);
+    WorkerProblems workers =
+        new WorkerProblems(
+            condition,
+            queue == null ? List.of() : queue.causes.read(nowMillis),
+            queue == null ? Streak.NONE : queue.lost,
+            abandonedHandlers.getOrDefault(id, 0L),
+            nowMillis);
     if (queue == null) {
       return new QueueAssessment(
-          condition, null, Map.of(), null, List.of(), ExpiryStreak.NONE, sinceMillis, nowMillis);
+          condition, null, Map.of(), null, List.of(), Streak.NONE, workers, sinceMillis, nowMillis);
     }
     Map<String, ActivityMeter> copies = new HashMap<>();
     for (String name : names) {
@@ -190,6 +257,7 @@ public final class Activity implements ActivityListener {
         failing,
         queue.failedTenants.stream().limit(queue.meter.failures()).toList(),
         queue.expired,
+        workers,
         queue.lastWorkMillis,
         nowMillis);
   }
@@ -206,11 +274,13 @@ public final class Activity implements ActivityListener {
     final ActivityMeter meter;
     final Map<String, ActivityMeter> tenants = new HashMap<>();
     final RecentErrors errors = new RecentErrors();
+    final RecentCauses causes = new RecentCauses();
 
     /** The tenants of the last 64 failures, the latest first. */
     final Deque<String> failedTenants = new ArrayDeque<>(0);
 
-    ExpiryStreak expired = ExpiryStreak.NONE;
+    Streak expired = Streak.NONE;
+    Streak lost = Streak.NONE;
 
     /** The last tenant whose attempts were mostly failing. */
     @Nullable String failing;

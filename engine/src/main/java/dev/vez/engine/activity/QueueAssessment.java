@@ -10,6 +10,7 @@ import dev.vez.domain.queue.stats.QueueCondition;
 import dev.vez.domain.queue.stats.Stall;
 import dev.vez.ports.api.Problem;
 import dev.vez.ports.api.Problem.Kind;
+import dev.vez.ports.api.ProblemCause;
 import dev.vez.ports.api.Rates;
 import dev.vez.ports.api.Rates.Estimate;
 import java.time.Duration;
@@ -49,7 +50,8 @@ public final class QueueAssessment {
   private final Map<String, ActivityMeter> tenants;
   private final @Nullable FailingTenant failingTenant;
   private final List<String> failedTenants;
-  private final ExpiryStreak expired;
+  private final Streak expired;
+  private final WorkerProblems workers;
   private final long lastWorkMillis;
   private final long nowMillis;
 
@@ -66,7 +68,8 @@ public final class QueueAssessment {
       Map<String, ActivityMeter> tenants,
       @Nullable FailingTenant failingTenant,
       List<String> failedTenants,
-      ExpiryStreak expired,
+      Streak expired,
+      WorkerProblems workers,
       long lastWorkMillis,
       long nowMillis) {
     this.queue = queue;
@@ -75,12 +78,18 @@ public final class QueueAssessment {
     this.failingTenant = failingTenant;
     this.failedTenants = failedTenants;
     this.expired = expired;
+    this.workers = workers;
     this.lastWorkMillis = lastWorkMillis;
     this.nowMillis = nowMillis;
   }
 
   public QueueCondition condition() {
     return queue;
+  }
+
+  /** Returns the jobs behind the problems of the workers: those of a tenant, or all for null. */
+  public List<ProblemCause> causes(@Nullable String tenant) {
+    return workers.causesOf(tenant);
   }
 
   /**
@@ -186,6 +195,7 @@ public final class QueueAssessment {
     addLongRunning(found, statuses);
     addStalls(found);
     addLosses(found);
+    workers.addTo(found, null);
     if (queue.deadLetters() > 0) {
       // A chosen dead-letter queue may contain only the messages of other queues.
       String chosen = queue.chosenDeadLetterQueue();
@@ -217,6 +227,7 @@ public final class QueueAssessment {
       addLongRunning(found, List.of(tenant));
     }
     addStalls(found);
+    workers.addTo(found, tenant);
     found.sort(Problem.WORST_FIRST);
     return found;
   }
@@ -335,6 +346,7 @@ public final class QueueAssessment {
         // A pause is deliberate, unless a failing message has caused it. That is a stall.
         Problem problem =
             status.reason() == WaitReason.PAUSED
+                    || (status.reason() == WaitReason.LANES && workers.holdsUpLane(status.tenant()))
                 ? null
                 : waitOf(status, waited(status, wallMillis));
         if (problem != null) {
@@ -406,7 +418,7 @@ public final class QueueAssessment {
   }
 
   private static boolean waitsForTurn(TenantStatus status) {
-    return status.reason() == WaitReason.TURN || status.reason() == WaitReason.WORKER_TIME;
+    return status.reason().isForTurn();
   }
 
   /** Whether the tenant's deliveries are suspended, which makes its recent rate meaningless. */
@@ -428,7 +440,11 @@ public final class QueueAssessment {
   }
 
   private String oldestJobTime() {
-    Duration time = Duration.ofMillis(queue.oldestJobMillis());
+    return duration(queue.oldestJobMillis());
+  }
+
+  static String duration(long millis) {
+    Duration time = Duration.ofMillis(millis);
     if (time.toHours() > 1) {
       return time.toHours() + " hours";
     }

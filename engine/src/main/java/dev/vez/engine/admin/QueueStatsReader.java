@@ -205,6 +205,7 @@ final class QueueStatsReader {
             Stream.concat(condition.tenants().stream(), statuses.stream())
                 .map(TenantStatus::tenant)
                 .toList(),
+            group.abandonedHandlers(),
             nowMicros / 1_000);
     List<FlowCounts> flows =
         statuses.isEmpty() ? List.of() : queries.flows(queue, QueueStats.TENANTS_MAX);
@@ -225,6 +226,7 @@ final class QueueStatsReader {
           tenant == null
               ? assessment.problems(statuses, wallMillis)
               : assessment.problemsOf(statuses.getFirst(), wallMillis),
+          assessment.causes(tenant),
           assessment.rates(statuses, wallMillis),
           rates,
           lastStarts,

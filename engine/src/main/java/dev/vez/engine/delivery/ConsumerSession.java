@@ -126,7 +126,7 @@ final class ConsumerSession implements InternalCommand {
 
   /** Identifies the worker. */
   ConsumerIdentity consumer() {
-    return consumer;
+    return consumer.withAbandonedHandlers(subscription.abandonedHandlers());
   }
 
   ConsumerSubscription subscription() {

@@ -20,6 +20,7 @@ import dev.vez.ports.result.Rejection;
 import dev.vez.ports.result.Result;
 import dev.vez.ports.runtime.Clock;
 import dev.vez.ports.telemetry.LogThrottle;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -31,6 +32,8 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -197,14 +200,30 @@ final class ConsumerSessionRegistry {
     return session == null || session.isOver() ? null : session;
   }
 
-  /** Returns the first consumers of a queue, in the order in which they connected. */
+  /**
+   * Returns the first consumers of a queue: those with the most abandoned handlers, and then in the
+   * order in which they connected.
+   */
   List<ConsumerIdentity> identities(QueueId queue, int max) {
-    return sessions.values().stream()
-        .filter(
-            session -> session.queue().equals(queue) && !session.isOver() && !session.isDetached())
-        .limit(max)
+    return connected()
+        .filter(session -> session.queue().equals(queue))
         .map(ConsumerSession::consumer)
+        .sorted(Comparator.comparingInt(ConsumerIdentity::abandonedHandlers).reversed())
+        .limit(max)
         .toList();
+  }
+
+  /** Returns the number of abandoned handlers that are still running, by queue. */
+  Map<QueueId, Long> abandonedHandlers() {
+    return connected()
+        .collect(
+            Collectors.groupingBy(
+                ConsumerSession::queue,
+                Collectors.summingLong(session -> session.subscription().abandonedHandlers())));
+  }
+
+  private Stream<ConsumerSession> connected() {
+    return sessions.values().stream().filter(session -> !session.isOver() && !session.isDetached());
   }
 
   void remove(ConsumerSession session) {

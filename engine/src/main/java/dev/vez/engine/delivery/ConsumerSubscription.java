@@ -50,6 +50,7 @@ final class ConsumerSubscription implements Subscription {
   private final Map<LeaseId, LeasedMessage> resumed = new ConcurrentSkipListMap<>();
 
   private volatile boolean foundNothing;
+  private volatile int abandonedHandlers;
 
   // Guarded by this.
   private int lateAcks;
@@ -106,6 +107,10 @@ final class ConsumerSubscription implements Subscription {
    */
   Collection<LeasedMessage> resumed() {
     return resumed.values();
+  }
+
+  int abandonedHandlers() {
+    return abandonedHandlers;
   }
 
   /** Must be called before the subscription is accepted. */
@@ -176,6 +181,11 @@ final class ConsumerSubscription implements Subscription {
     if (last.compareTo(output.lastLease()) <= 0) {
       lastStarted.accumulateAndGet(last, ConsumerSubscription::later);
     }
+  }
+
+  @Override
+  public void setAbandonedHandlers(int count) {
+    abandonedHandlers = count;
   }
 
   @Override

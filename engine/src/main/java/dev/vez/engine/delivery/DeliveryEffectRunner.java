@@ -9,6 +9,7 @@ import dev.vez.domain.id.MessagePosition;
 import dev.vez.domain.id.QueueId;
 import dev.vez.domain.message.Bytes;
 import dev.vez.domain.message.FailureHistory;
+import dev.vez.engine.activity.JobTypes;
 import dev.vez.engine.admission.ScopedKey;
 import dev.vez.engine.catalogue.QueueView;
 import dev.vez.engine.group.LogClock;
@@ -43,18 +44,21 @@ final class DeliveryEffectRunner {
   private final LogClock logClock;
   private volatile long clockOffsetMillis;
   private final QueueView queues;
+  private final JobTypes jobTypes;
 
   DeliveryEffectRunner(
       StoredMessageReader messages,
       LeaseCheck leaseCheck,
       Clock clock,
       LogClock logClock,
-      QueueView queues) {
+      QueueView queues,
+      JobTypes jobTypes) {
     this.messages = messages;
     this.leaseCheck = leaseCheck;
     this.clock = clock;
     this.logClock = logClock;
     this.queues = queues;
+    this.jobTypes = jobTypes;
   }
 
   /**
@@ -156,6 +160,7 @@ final class DeliveryEffectRunner {
     if (!consumer.output().hasRoom(delivery.bytes())) {
       return false;
     }
+    jobTypes.delivered(deliver.queue(), deliver.message().id(), content);
     consumer.deliver(delivery);
     if (delivery.bytes() >= LARGE_BYTES) {
       // Otherwise large messages for many consumers would be in memory at the same time.

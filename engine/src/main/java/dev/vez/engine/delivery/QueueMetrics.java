@@ -163,15 +163,8 @@ public final class QueueMetrics {
         && outcome instanceof AckMessages.PerMessage judged
         && judged.acked() > 0) {
       add(of(acks.queue(), tallies), QueueEvent.ACKED, judged.acked());
-    } else if (command instanceof NackMessage nack
-        && (outcome instanceof NackMessage.Retried
-            || outcome instanceof NackMessage.Paused
-            || outcome instanceof NackMessage.Dropped)) {
-      addFailed(of(nack.queue(), tallies), nack.kind(), 1, 0);
-    } else if (command instanceof NackMessage nack && outcome instanceof NackMessage.DeadLettered) {
-      addFailed(of(nack.queue(), tallies), nack.kind(), 1, 1);
-    } else if (command instanceof NackMessage nack && outcome instanceof NackMessage.Snoozed) {
-      add(of(nack.queue(), tallies), QueueEvent.SNOOZED, 1);
+    } else if (command instanceof NackMessage nack) {
+      countNack(nack, outcome, of(nack.queue(), tallies));
     } else if (command instanceof RunSchedules runs
         && outcome instanceof RunSchedules.Ran(var started, var skipped)) {
       if (started > 0) {
@@ -199,6 +192,23 @@ public final class QueueMetrics {
         && outcome instanceof FailLeases.Failed(var counted, var deadLettered)
         && counted > 0) {
       addFailed(of(fail.queue(), tallies), fail.kind(), counted, deadLettered);
+    }
+  }
+
+  private static void countNack(
+      NackMessage nack, CommandOutcome outcome, Map<QueueEvent, Long> tally) {
+    switch (outcome) {
+      case NackMessage.Retried _, NackMessage.Paused _, NackMessage.Dropped _ ->
+          addFailed(tally, nack.kind(), 1, 0);
+      case NackMessage.DeadLettered _ -> addFailed(tally, nack.kind(), 1, 1);
+      case NackMessage.Snoozed _ -> add(tally, QueueEvent.SNOOZED, 1);
+      case NackMessage.Declined _ -> add(tally, QueueEvent.DECLINED, 1);
+      default -> {
+        return; // The nack was not applied.
+      }
+    }
+    if (nack.isAbandoned()) {
+      add(tally, QueueEvent.ABANDONED, 1);
     }
   }
 

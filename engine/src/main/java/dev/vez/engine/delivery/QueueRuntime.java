@@ -57,6 +57,7 @@ import dev.vez.ports.result.Result;
 import dev.vez.ports.runtime.SerialExecutor;
 import dev.vez.ports.storage.StateStore;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -240,9 +241,16 @@ public final class QueueRuntime {
     long nowMicros = logTimeMicros();
     List<QueueCondition> conditions = queries.conditions(waits, nowMicros);
     continueStallScan(queries);
+    Map<QueueId, Long> abandoned = abandonedHandlers();
     return conditions.stream()
-        .map(each -> activity().assess(queries, each, List.of(), nowMicros / 1_000))
+        .map(each -> activity().assess(queries, each, List.of(), abandoned, nowMicros / 1_000))
         .toList();
+  }
+
+  /** Returns how many abandoned handlers still run, by queue. Must be called by a query. */
+  public Map<QueueId, Long> abandonedHandlers() {
+    LeaderTerm current = leaderTerm;
+    return current == null ? Map.of() : current.consumers.abandonedHandlers();
   }
 
   /**
@@ -417,7 +425,12 @@ public final class QueueRuntime {
       messages = new StoredMessageReader(store, payloadCache, QueueRuntime.this::runDelivery);
       deliveries =
           new DeliveryEffectRunner(
-              messages, this::requireEnded, ports.clock(), logClock, catalogue.queues());
+              messages,
+              this::requireEnded,
+              ports.clock(),
+              logClock,
+              catalogue.queues(),
+              activity.jobTypes());
       consumers =
           new ConsumerSessionRegistry(
               term,

@@ -11,6 +11,7 @@ import java.util.Map;
  *
  * @param kinds numbers of retrying messages, batches and schedules
  * @param problems worst first
+ * @param causes the jobs behind the problems of the workers
  * @param tenantRates by tenant, for the described tenants that are measured
  * @param lastStarts by tenant, the estimated start of its last pending message, if known
  * @param errors latest first
@@ -20,6 +21,7 @@ public record Diagnosis(
     long scheduled,
     DelayedCounts kinds,
     List<Problem> problems,
+    List<ProblemCause> causes,
     Rates rates,
     Map<String, Rates> tenantRates,
     Map<String, Rates.Estimate> lastStarts,
@@ -48,6 +50,14 @@ public record Diagnosis(
   /** Returns a copy for callers that may only view the queue. */
   public Diagnosis withoutErrors() {
     return new Diagnosis(
-        scheduled, kinds, problems, rates, tenantRates, lastStarts, List.of(), workers);
+        scheduled,
+        kinds,
+        problems,
+        causes.stream().map(ProblemCause::withoutError).toList(),
+        rates,
+        tenantRates,
+        lastStarts,
+        List.of(),
+        workers);
   }
 }

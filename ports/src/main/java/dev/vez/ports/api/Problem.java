@@ -7,7 +7,7 @@ import java.util.Comparator;
  *
  * @param isCritical whether work is failing or has stopped unintentionally
  * @param summary one human-readable sentence, without error texts
- * @param tenant the tenant that is affected most; empty for none
+ * @param tenant the tenant that causes the problem, or is affected most; empty for none
  * @param sharedLimit the shared limit that causes the problem; empty for none
  * @param durationMillis lower bound for the age of the problem; 0 if unknown
  * @param lane the blocked lane; empty for none
@@ -40,7 +40,11 @@ public record Problem(
     DISK_NEARLY_FULL,
     NODE_DOWN,
     BACKUP_OLD,
+    WORKERS_LOST,
     NO_WORKER,
+    SLOTS_HELD,
+    DECLINED,
+    HANDLERS_HANG,
     FAILING,
     BLOCKED,
     SCHEDULE_OVERDUE,

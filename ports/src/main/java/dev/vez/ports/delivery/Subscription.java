@@ -47,6 +47,9 @@ public interface Subscription {
    */
   void started(LeaseId last);
 
+  /** Reports how many abandoned handlers of the consumer are still running, 0 or greater. */
+  void setAbandonedHandlers(int count);
+
   /**
    * Settles messages.
    *

@@ -16,6 +16,10 @@ public enum QueueEvent {
   DISCONNECTED,
   /** A worker has snoozed the message, which is not a failed attempt. */
   SNOOZED,
+  /** A worker could not run the job, and has returned it without using an attempt. */
+  DECLINED,
+  /** A worker has given up on the job's handler, which ignored its stop signal. */
+  ABANDONED,
   /** An operator told the running job to stop. */
   STOPPED,
   /** A schedule has published a run, which also counts as {@link #PUBLISHED}. */

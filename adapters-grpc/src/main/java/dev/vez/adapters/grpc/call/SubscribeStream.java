@@ -124,7 +124,10 @@ public final class SubscribeStream extends DeliveryStream<SubscribeRequest, Subs
             WireTypes.count(arrived.request().getCredit()),
             /* maxInFlight= */ 0,
             dev.vez.ports.delivery.SubscribeRequest.AtEnd.RELEASE),
-        opened -> settleIfAsked(opened, open.getQueue(), arrived));
+        opened -> {
+          takeAbandonedHandlers(opened, arrived.request());
+          settleIfAsked(opened, open.getQueue(), arrived);
+        });
   }
 
   @Override
@@ -143,11 +146,19 @@ public final class SubscribeStream extends DeliveryStream<SubscribeRequest, Subs
     if (started != null) {
       current.started(started.lease());
     }
+    takeAbandonedHandlers(current, request);
     settleIfAsked(current, opened, arrived);
     // Grant credit last, because it wakes the group's thread immediately. One log entry can then
     // settle messages and lease the next ones.
     if (request.getCredit() != 0) {
       current.grant(WireTypes.count(request.getCredit()));
+    }
+  }
+
+  private static void takeAbandonedHandlers(Subscription current, SubscribeRequest request) {
+    if (request.hasAbandonedHandlers()) {
+      current.setAbandonedHandlers(
+          Math.clamp(Integer.toUnsignedLong(request.getAbandonedHandlers()), 0, Integer.MAX_VALUE));
     }
   }
 

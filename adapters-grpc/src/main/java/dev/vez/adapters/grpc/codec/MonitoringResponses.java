@@ -5,6 +5,7 @@ import dev.vez.domain.queue.stats.QueueCounts;
 import dev.vez.ports.api.Diagnosis;
 import dev.vez.ports.api.Monitoring;
 import dev.vez.ports.api.Problem;
+import dev.vez.ports.api.ProblemCause;
 import dev.vez.ports.api.Rates;
 import dev.vez.ports.delivery.ConsumerIdentity;
 import dev.vez.protos.vez.v1.Estimate;
@@ -90,6 +91,20 @@ public final class MonitoringResponses {
         .setRates(rates(diagnosis.rates(), /* hasHistory= */ true));
     diagnosis.problems().forEach(each -> response.addProblems(problem(each)));
     diagnosis.workers().forEach(each -> response.addConnectedWorkers(worker(each)));
+    for (ProblemCause cause : diagnosis.causes()) {
+      response
+          .addCausesBuilder()
+          .setKind(kind(cause.kind()))
+          .setJobType(cause.jobType())
+          .setUnknownType(cause.isUnknownType())
+          .addAllTenants(cause.tenants())
+          .setMessageId(cause.message().toString())
+          .setCount(cause.count())
+          .setError(cause.error())
+          .setDead(cause.isDead())
+          .setFirstAgoMs(cause.firstAgoMillis())
+          .setLastAgoMs(cause.lastAgoMillis());
+    }
     for (Diagnosis.ErrorGroup group : diagnosis.errors()) {
       response
           .addErrorsBuilder()
@@ -118,7 +133,8 @@ public final class MonitoringResponses {
         .setApiKey(worker.apiKey())
         .setClient(worker.software())
         .setName(worker.name())
-        .setConcurrency(worker.concurrency());
+        .setConcurrency(worker.concurrency())
+        .setAbandonedHandlers(worker.abandonedHandlers());
   }
 
   private static dev.vez.protos.vez.v1.Problem problem(Problem problem) {

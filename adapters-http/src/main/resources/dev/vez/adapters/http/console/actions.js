@@ -1,5 +1,5 @@
 // Action buttons. Shown only if the broker's console.actions setting is true and the API key permits the action.
-import { call, callForLong, forget, peek } from './api.js';
+import { call, callForLong, forget, orElse, peek } from './api.js';
 import { currentCounts } from './counts.js';
 import { h } from './dom.js';
 import { argument, count, counted, isForDeadLetters, number, sourceOf } from './text.js';
@@ -222,6 +222,31 @@ export function stop(queue, peeked, { isDropped = false } = {}) {
   });
 }
 
+/** Tells all running jobs of a tenant to stop. */
+export const stopAll = target =>
+  button(`Stop jobs of ${target.tenant}`, {
+    isOwn: true,
+    isDestructive: true,
+    count: async () => {
+      const total = number((await currentCounts(target)).running);
+      return {
+        total,
+        question: `Stop ${messages(total, target, 'running job')}?`,
+        details:
+          'Each stop counts as a failed attempt. Pause the tenant or limit its concurrency first, or its next jobs can take the slots again.',
+      };
+    },
+    command: () => `vez stop ${selection(target)} --all`,
+    run: async () => {
+      const request = { ...target, state: 'MESSAGE_STATE_RUNNING' };
+      const { messages: jobs } = await peek(request, { wanted: Infinity, pages: COUNTED_PAGES });
+      // A job that has ended meanwhile is not found.
+      for (const { message } of jobs)
+        await call('vez.v1.VezAdmin/StopJob', { queue: target.queue, messageId: message.id }).catch(orElse({}));
+      return `Stop requested for ${messages(jobs.length, target, 'job')}.`;
+    },
+  });
+
 /** A button that changes one peeked message, which it addresses by its place. */
 const forMessage = (label, queue, { message, place }, { verb, method, result, ...change }) =>
   button(label, {
@@ -254,6 +279,10 @@ export const unblock = (queue, peeked) => [
     method: 'RetryMessage',
     result: 'The message is pending.',
   }),
+  deadLetter(queue, peeked),
+];
+
+export const deadLetter = (queue, peeked) =>
   forMessage('Move to dead letters', queue, peeked, {
     isOwn: true,
     isDestructive: true,
@@ -262,8 +291,7 @@ export const unblock = (queue, peeked) => [
     verb: 'dead-letter',
     method: 'DeadLetterMessage',
     result: 'The message is a dead letter.',
-  }),
-];
+  });
 
 export const redriveMessage = (queue, peeked, source) =>
   forMessage('Redrive', queue, peeked, {

@@ -1,6 +1,6 @@
 // The messages of a queue or tenant in one state.
 import { peek, read } from './api.js';
-import { redriveMessage, retryAll, retryNow, stop } from './actions.js';
+import { redriveMessage, retryAll, retryNow, stop, stopAll } from './actions.js';
 import { countsOf } from './counts.js';
 import { h } from './dom.js';
 import { byError } from './errors.js';
@@ -171,8 +171,10 @@ export async function list(target, name, options) {
   const order = (target.tenant == null && name !== 'running' ? 'Ordered by tenant. ' : '') + kind.order;
   const canRetry = name === 'retrying' && total > 0;
   const repairs = error => retryAll(target, error);
+  const canStop = name === 'running' && total > 0 && target.tenant != null;
+  const controls = [canRetry && retryAll(target), canStop && stopAll(target)];
   return [
-    title(counted(total, ...kind.noun).replace(/^0/, 'No'), total > 0 && order, canRetry && retryAll(target)),
+    title(counted(total, ...kind.noun).replace(/^0/, 'No'), total > 0 && order, controls),
     name === 'retrying' && (await blockedMessages(target)),
     tabs(target, counts, name),
     canRetry && (await byError(target, kind.state, total, { queue: target.queue, page: name, repairs })),

@@ -1,6 +1,6 @@
 // One message: where it is, which worker runs it, and why it has failed.
 import { call, orElse, peek } from './api.js';
-import { deleteMessage, retryNow, stop } from './actions.js';
+import { deadLetter, deleteMessage, retryNow, stop } from './actions.js';
 import { batchRepairs, unfinishedMembers } from './batches.js';
 import { deadLetterQueueOf } from './counts.js';
 import { h } from './dom.js';
@@ -204,6 +204,7 @@ function repairs(queue, found) {
     case 'RUNNING':
       return stop(queue, found);
     case 'RETRYING':
+      return [retryNow(queue, found), deadLetter(queue, found), remove];
     case 'SCHEDULED':
       return [retryNow(queue, found), remove];
     case 'WAITING_FOR_BATCH':

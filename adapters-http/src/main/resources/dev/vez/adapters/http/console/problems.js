@@ -1,6 +1,7 @@
 // The problems that the broker has found in a queue, and the errors of failed attempts.
+import { stopAll } from './actions.js';
 import { h } from './dom.js';
-import { section, table, title } from './parts.js';
+import { nothing, section, table, title } from './parts.js';
 import { count, duration, linkTo, linkToKey, number } from './text.js';
 
 /**
@@ -22,7 +23,11 @@ const KINDS = {
   SCHEDULE_SKIPPING: ['', 'Show schedule'],
   SCHEDULE_OVERDUE: ['settings', 'Show script', 'Check the on_enqueue script, the free disk space, the tenant’s dead letters and the broker’s log.'],
   NO_DEAD_LETTER_QUEUE: ['dead', 'Show dead letters', 'Create the dead-letter queue again.'],
-  EXPIRING: ['settings', 'Show settings', 'Add workers, or raise the time to live.'],
+  EXPIRING: ['settings', 'Show settings', 'Remove the cause of the wait, or raise the time to live.'],
+  SLOTS_HELD: ['running', 'Show running jobs', 'If these jobs hang, stop them and set a timeout. If they are meant to take long, limit the tenant’s concurrency.'],
+  DECLINED: ['', 'Show declined jobs', 'Deploy workers that can run them. Vez does not route by type, so specialised workers need their own queues.'],
+  HANDLERS_HANG: ['', 'Show hung handlers', 'Make the handler obey its stop signal. Only a restart of its worker ends a hung handler.'],
+  WORKERS_LOST: ['', 'Show queue', 'Check the workers’ logs for crashes and out-of-memory kills.'],
 };
 
 /** Returns the address of the page that shows the cause of a problem, a label for it, and advice. */
@@ -32,7 +37,7 @@ export function causeOf({ queue, tenant }, problem) {
   if (problem.lane) return { href: linkTo({ queue, tenant: problem.tenant }, 'lanes', problem.lane), label };
   if (problem.uniqueKey && !page) return { href: linkToKey(queue, problem.tenant, problem.uniqueKey), label };
   // Workers belong to the queue, whichever tenant suffers most.
-  const target = advice ? { queue } : { queue, tenant: problem.tenant ?? tenant };
+  const target = advice && kind !== 'SLOTS_HELD' ? { queue } : { queue, tenant: problem.tenant ?? tenant };
   return { href: page ? linkTo(target, page) : linkTo(target), label, advice };
 }
 
@@ -53,7 +58,8 @@ export function problemTitle(target, problem, ...controls) {
     advice && `${advice} `,
     href !== linkTo(target) && h('a', { href }, label),
   ];
-  return title(marked(problem, problem.summary), details, ...controls);
+  const stop = problem.kind === 'PROBLEM_KIND_SLOTS_HELD' && stopAll({ ...target, tenant: problem.tenant });
+  return title(marked(problem, problem.summary), details, stop, ...controls);
 }
 
 /** The problems below the headline. */
@@ -68,6 +74,40 @@ export const otherProblems = (target, problems) =>
       return h('li', {}, marked(problem, summary), sinceNote(problem));
     }),
   );
+
+/** For each kind of `ProblemCause`: the heading and note of its table, and the label of its count. */
+const CAUSES = {
+  WORKERS_LOST: ['Suspects', 'their workers were lost while they ran; most losses first', 'Losses'],
+  DECLINED: ['Declined jobs', 'offered again without using an attempt; Vez does not route by type', 'Declines'],
+  HANDLERS_HANG: ['Hung handlers', 'abandoned because they ignored their stop signal', 'Abandoned'],
+};
+
+/** The jobs behind the problems in a response of `Explain`. */
+export const causes = ({ queue }, { causes: all = [] }) =>
+  Object.entries(CAUSES).map(([kind, [heading, note, counts]]) => {
+    const rows = all.filter(each => each.kind === 'PROBLEM_KIND_' + kind);
+    const isSuspect = kind === 'WORKERS_LOST';
+    const job = ({ jobType = 'no type', messageId, tenants: [tenant] }) =>
+      h('a', { class: isSuspect && 'id', href: linkTo({ queue, tenant }, 'messages', messageId) }, isSuspect ? messageId : jobType);
+    const error = each => each.error || (each.unknownType && 'no handler for this type') || nothing();
+    const keyOf = each => (isSuspect ? each.messageId : [each.jobType, each.unknownType, kind !== 'DECLINED' && each.tenants].join());
+    return (
+      rows.length > 0 &&
+      section(
+        heading,
+        note,
+        table(rows, keyOf, [
+          [isSuspect ? 'Job' : 'Type', isSuspect ? 'message' : 'name', job],
+          ['Tenants', 'name', each => tenantLinks(queue, each.tenants)],
+          isSuspect && ['Status', 'reason', each => (each.dead ? 'dead letter' : 'suspect')],
+          rows.some(each => each.error || each.unknownType) && ['Error', 'reason', each => h('span', { class: 'clipped' }, error(each))],
+          [counts, 'figure', each => count(each.count)],
+          !isSuspect && ['First seen', 'figure', each => `${duration(each.firstAgoMs)} ago`],
+          ['Last seen', 'figure', each => `${duration(each.lastAgoMs)} ago`],
+        ], { class: 'causes' }),
+      )
+    );
+  });
 
 const NO_ERRORS =
   'No recent errors. The Retrying and Dead lists show the error of each message. ' +

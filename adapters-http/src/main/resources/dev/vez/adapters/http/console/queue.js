@@ -4,7 +4,7 @@ import { retryIfNeeded, switchPause } from './actions.js';
 import { assign, colour } from './colours.js';
 import { h } from './dom.js';
 import { facts, figure, nothing, section, table, tabs, title } from './parts.js';
-import { errors, otherProblems, problemTitle } from './problems.js';
+import { causes, errors, otherProblems, problemTitle } from './problems.js';
 import { rateFacts, throughput } from './rates.js';
 import { count, counted, duration, isHeld, link, number, percent, range } from './text.js';
 import { reason, running, soon, steady, workerName } from './text.js';
@@ -42,6 +42,7 @@ export async function queue(name) {
       [count(state.workers), number(state.workers) === 1 ? 'worker connected' : 'workers connected'],
       ...rateFacts(state.rates),
     ),
+    causes(target, state),
     errors(target, state),
     waiting.length > 0 &&
       section(
@@ -89,6 +90,11 @@ function workers({ workers: total, connectedWorkers = [] }) {
         ['Address', 'reason optional', worker => worker.address],
         shown.some(worker => worker.apiKey) && ['API key', 'reason optional', worker => worker.apiKey],
         ['Concurrency', 'figure', worker => (worker.concurrency ? count(worker.concurrency) : nothing())],
+        shown.some(worker => worker.abandonedHandlers) && [
+          'Abandoned handlers',
+          'figure',
+          worker => figure(worker.abandonedHandlers, { class: 'alarm' }),
+        ],
       ]),
     )
   );

@@ -7,7 +7,7 @@ import { blockingMessage, lanesOf, longestWaitInLanes } from './lanes.js';
 import { awaitedLimit } from './limits.js';
 import { excerpt } from './lists.js';
 import { facts, tabs, title } from './parts.js';
-import { errors, otherProblems, problemTitle } from './problems.js';
+import { causes, errors, otherProblems, problemTitle } from './problems.js';
 import { rateFacts, throughput } from './rates.js';
 import { counted, duration, number, percent, range, reason, running, soon, steady } from './text.js';
 
@@ -41,6 +41,7 @@ export async function tenant(target) {
     await Promise.all([
       awaitedLimit({ sharedLimit: explained.problems?.find(each => each.sharedLimit)?.sharedLimit, ...state }),
       explained.problems?.some(each => each.kind === 'PROBLEM_KIND_BLOCKED' && !each.lane) && blockingMessage(target),
+      causes(target, explained),
       errors(target, explained),
       lanesOf(target),
       excerpt(target, 'running', state),

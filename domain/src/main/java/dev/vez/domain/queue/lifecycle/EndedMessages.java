@@ -44,6 +44,7 @@ public final class EndedMessages {
     group.changes.removeFailures(queue.sum, queue.id, message);
     releaseKey(queue, message, ending, result);
     members.ended(message, ending);
+    group.reportResolved(queue, message.id(), ending == Ending.ACKED);
     if (ending.reported != null) {
       dropped
           .computeIfAbsent(queue.id, _ -> new TreeMap<>())

@@ -70,8 +70,7 @@ public final class FailedDeliveries {
         command.kind() == FailedAttempt.Kind.NACKED ? command.report() : WorkReport.NONE;
     leases.end(lease, report);
     if (command.isAbandoned()) {
-      group.report(
-          lease.flow, new WorkerIncident.Abandoned(command.jobType(), lease.consumer, lease.id));
+      group.report(lease.flow, new WorkerIncident.Abandoned(lease.message.id(), command.jobType()));
     } else if (command.verdict() instanceof NackVerdict.Decline(var isUnknownType)
         && !lease.isStopped()
         && !lease.isLast()) {
@@ -188,6 +187,7 @@ public final class FailedDeliveries {
               : new NackMessage.Snoozed());
     }
     group.report(ActivityListener.Event.FAILED, lease.flow, attempt.description());
+    group.reportResolved(lease.flow.queue, lease.message.id(), /* hasSucceeded= */ false);
     boolean isDead = isDead(lease.flow.queue, attempt.number(), verdict);
     if (isDead && deadLetter(lease, attempt)) {
       return new NackMessage.DeadLettered(attempt.number());
@@ -211,18 +211,14 @@ public final class FailedDeliveries {
     int declines = isUnknownType ? setbacks.unknownType() : setbacks.undecodable();
     boolean isDead =
         !isUnknownType && declines >= Setbacks.DECLINES_MAX && deadLetter(lease, attempt);
-    long ageMillis = Math.max(0, group.wallMillis() - lease.message.publishedAtMillis());
+    long delayMillis = isDead ? 0 : RetryBackoff.afterDecline(lease.message.id(), declines);
     group.report(
         lease.flow,
         new WorkerIncident.Declined(
-            jobType, isUnknownType, attempt.error(), ageMillis, setbacks.declines(), isDead));
+            lease.message.id(), jobType, isUnknownType, attempt.error(), delayMillis, isDead));
     return isDead
         ? new NackMessage.DeadLettered(attempt.number())
-        : retry(
-            lease,
-            lease.message.with(setbacks),
-            RetryBackoff.afterDecline(lease.message.id(), declines),
-            new NackMessage.Declined());
+        : retry(lease, lease.message.with(setbacks), delayMillis, new NackMessage.Declined());
   }
 
   /** Ends a lease whose worker was lost. Returns whether the message has become a dead letter. */

@@ -17,15 +17,18 @@ import dev.vez.domain.queue.stats.DeliveryStatus.TenantStatus;
 import dev.vez.domain.queue.stats.DeliveryStatus.WaitReason;
 import dev.vez.domain.queue.stats.DeliveryStatus.WaitingTenants;
 import dev.vez.domain.queue.stats.FlowWait;
+import dev.vez.domain.queue.stats.HeldSlots;
 import dev.vez.domain.queue.stats.QueueCondition;
 import dev.vez.domain.queue.stats.QueueCounts;
 import dev.vez.domain.queue.stats.Stall;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.PriorityQueue;
+import java.util.SequencedCollection;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
@@ -35,6 +38,8 @@ public final class DeliveryStatusReader {
   private static final int SHARED_LIMITS_MAX = 100;
   private static final int WAIT_LISTS_MAX = 10_000;
   private static final int PAUSED_FLOWS_MAX = 100;
+  private static final int WAITING_FLOWS_MAX = 10;
+  private static final int LEASES_MAX = 1_000;
 
   private DeliveryStatusReader() {}
 
@@ -122,11 +127,41 @@ public final class DeliveryStatusReader {
             : "",
         group.deadLetterTargets.contains(queue.id),
         oldest == null ? "" : oldest.flow.tenant,
-        oldest == null ? 0 : Math.max(0, nowMicros - oldest.startMicros()) / 1_000,
+        oldest == null ? 0 : ageMillis(oldest, nowMicros),
         tenants,
         queue.deadLetterQueue() != null,
         areAllTenantsPaused(queue),
-        stalls);
+        stalls,
+        heldSlots(group, queue, nowMicros));
+  }
+
+  /** Looks only at the oldest leases and at the next flows, so that the cost is bounded. */
+  private static @Nullable HeldSlots heldSlots(
+      GroupState group, MessageQueue queue, long nowMicros) {
+    State state = state(group, queue);
+    SequencedCollection<Lease> leases = queue.leasesByAge();
+    if (leases.isEmpty() || (state != State.NO_CREDIT && state != State.LEASE_LIMIT)) {
+      return null;
+    }
+    List<Lease> oldest = leases.stream().limit(LEASES_MAX).toList();
+    Flow holder =
+        Collections.max(oldest, Comparator.comparingLong(each -> each.flow.leased())).flow;
+    List<Flow> waiting =
+        queue.flows(WAITING_FLOWS_MAX).stream()
+            .filter(flow -> FlowReader.waitReason(flow).isForTurn())
+            .toList();
+    return waiting.isEmpty()
+        ? null
+        : new HeldSlots(
+            holder.tenant,
+            holder.leased(),
+            ageMillis(leases.getLast(), nowMicros),
+            ageMillis(oldest.get(Math.min(leases.size() / 2, oldest.size() - 1)), nowMicros),
+            waiting.stream().anyMatch(flow -> flow != holder));
+  }
+
+  private static long ageMillis(Lease lease, long nowMicros) {
+    return Math.max(0, nowMicros - lease.startMicros()) / 1_000;
   }
 
   private static boolean areAllTenantsPaused(MessageQueue queue) {

@@ -4,6 +4,7 @@ import dev.vez.domain.catalogue.GroupRules;
 import dev.vez.domain.catalogue.QueueNames;
 import dev.vez.domain.config.GroupSettings;
 import dev.vez.domain.hash.Digest;
+import dev.vez.domain.id.MessageId;
 import dev.vez.domain.id.QueueId;
 import dev.vez.domain.queue.stats.ActivityListener;
 import dev.vez.domain.queue.stats.WorkerIncident;
@@ -269,6 +270,13 @@ public final class GroupState implements GroupRules {
   public void report(Flow flow, WorkerIncident incident) {
     if (listener != null) {
       listener.onIncident(flow.queue.id, flow.tenant, incident);
+    }
+  }
+
+  /** Reports to the listener that a message has ended, or has used an attempt. */
+  public void reportResolved(MessageQueue queue, MessageId message, boolean hasSucceeded) {
+    if (listener != null) {
+      listener.onResolved(queue.id, message, hasSucceeded);
     }
   }
 

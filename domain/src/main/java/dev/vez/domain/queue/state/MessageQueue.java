@@ -26,6 +26,7 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.NavigableSet;
 import java.util.Objects;
+import java.util.SequencedCollection;
 import java.util.SequencedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -361,6 +362,11 @@ public final class MessageQueue extends Ring.Link<MessageQueue> {
   /** Returns the lease that began first, or null if there is none. */
   public @Nullable Lease oldestLease() {
     return leases.isEmpty() ? null : leases.firstEntry().getValue();
+  }
+
+  /** Returns a read-only view of its leases, the oldest first. */
+  public SequencedCollection<Lease> leasesByAge() {
+    return Collections.unmodifiableSequencedCollection(leases.sequencedValues());
   }
 
   /** Returns its leases in the order of their deadlines, from this deadline and lease ID on. */

@@ -1,5 +1,6 @@
 package dev.vez.domain.queue.stats;
 
+import dev.vez.domain.id.MessageId;
 import dev.vez.domain.id.QueueId;
 
 /** Observes message events while an entry is applied. Cannot affect the state. */
@@ -32,4 +33,7 @@ public interface ActivityListener {
 
   /** Called once for each incident. Declines and losses are never reported as failed attempts. */
   default void onIncident(QueueId queue, String tenant, WorkerIncident incident) {}
+
+  /** Called when a message has ended or has used an attempt, which ends its declines and losses. */
+  default void onResolved(QueueId queue, MessageId message, boolean hasSucceeded) {}
 }

@@ -76,7 +76,12 @@ public record DeliveryStatus(
     /** The lane has reached its rate limit. */
     LANE_RATE,
     /** The lane is paused. */
-    LANE_PAUSED
+    LANE_PAUSED;
+
+    /** Whether the tenant waits only for a worker, and not for a limit. */
+    public boolean isForTurn() {
+      return this == TURN || this == WORKER_TIME;
+    }
   }
 
   /**

@@ -1,6 +1,7 @@
 package dev.vez.domain.queue.stats;
 
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The data needed to diagnose a queue. The cost of reading this data does not depend on the number
@@ -16,6 +17,7 @@ import java.util.List;
  * @param hasDeadLetterQueue whether the queue for its dead letters exists
  * @param areAllTenantsPaused whether all pending messages are known to belong to paused tenants
  * @param stalls the oldest known stall of each kind
+ * @param heldSlots null unless all slots are in use, and a tenant waits for one
  */
 public record QueueCondition(
     QueueCounts counts,
@@ -28,7 +30,8 @@ public record QueueCondition(
     List<DeliveryStatus.TenantStatus> tenants,
     boolean hasDeadLetterQueue,
     boolean areAllTenantsPaused,
-    List<Stall> stalls) {
+    List<Stall> stalls,
+    @Nullable HeldSlots heldSlots) {
 
   public QueueCondition {
     tenants = List.copyOf(tenants);

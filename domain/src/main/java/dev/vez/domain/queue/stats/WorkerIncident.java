@@ -1,7 +1,5 @@
 package dev.vez.domain.queue.stats;
 
-import dev.vez.domain.id.ConsumerId;
-import dev.vez.domain.id.LeaseId;
 import dev.vez.domain.id.MessageId;
 
 /** Trouble between a job and its worker, other than an ordinary failed attempt. */
@@ -13,16 +11,15 @@ public sealed interface WorkerIncident {
    * @param jobType as reported by the worker; may be empty
    * @param isUnknownType false if the worker could not decode the payload
    * @param error the worker's error text, or empty
-   * @param ageMillis time since the job was published, or since its first delay has ended
-   * @param declines successive declines of the job, including this one
+   * @param delayMillis time until the job is offered again; 0 if it is dead
    * @param isDead whether the job has become a dead letter
    */
   record Declined(
+      MessageId message,
       String jobType,
       boolean isUnknownType,
       String error,
-      long ageMillis,
-      int declines,
+      long delayMillis,
       boolean isDead)
       implements WorkerIncident {}
 
@@ -31,10 +28,8 @@ public sealed interface WorkerIncident {
    * or replaced, its failed attempt is reported as well.
    *
    * @param jobType as reported by the worker; may be empty
-   * @param consumer the consumer to which the job was delivered
-   * @param lease the lease that has ended
    */
-  record Abandoned(String jobType, ConsumerId consumer, LeaseId lease) implements WorkerIncident {}
+  record Abandoned(MessageId message, String jobType) implements WorkerIncident {}
 
   /**
    * A worker was lost while it ran a job.

@@ -275,6 +275,26 @@ final class Browser implements AutoCloseable {
         .decode(command("Page.captureScreenshot", "{}").get("data").getAsString());
   }
 
+  /**
+   * Checks a narrow, a dark and a light view. {@code -Dvez.pictures=FOLDER} saves their pictures.
+   */
+  void checkAppearance(String page) throws IOException {
+    loadAccessibilityRules();
+    checkAppearance(page, 390, "light");
+    checkAppearance(page, 1240, "dark");
+    checkAppearance(page, 1240, "light");
+  }
+
+  private void checkAppearance(String page, int width, String scheme) throws IOException {
+    show(width, 900, scheme);
+    assertAccessible(page);
+    assertThat(evaluate("document.documentElement.scrollWidth").getAsInt()).isEqualTo(width);
+    String pictures = System.getProperty("vez.pictures");
+    if (pictures != null) {
+      Files.write(Path.of(pictures, "%s-%d-%s.png".formatted(page, width, scheme)), picture());
+    }
+  }
+
   private static String quoted(String text) {
     return new JsonPrimitive(text).toString();
   }

@@ -109,7 +109,7 @@ final class ConsoleRepairIT {
     awaitOverview("hung", "has stalled with 1 unfinished member");
     browser.click("Show batch");
     browser.await("Unfinished members[\\s\\S]+rows\\s+running\\s+0\\s+Stop");
-    checkAppearance("batch");
+    browser.checkAppearance("batch");
     browser.clickFirst("td a.id");
     browser.await("This job is running");
     browser.click("import-7");
@@ -133,14 +133,14 @@ final class ConsoleRepairIT {
     awaitOverview("reports", "The schedule sync of acme has skipped \\d+ runs in a row");
     browser.click("Show schedule");
     browser.await("Unfinished run[\\s\\S]+no such column");
-    checkAppearance("schedule");
+    browser.checkAppearance("schedule");
     confirm("Run now", "vez schedule run reports sync --tenant acme");
     confirm("Pause", "vez schedule pause reports");
     browser.await("This schedule is paused");
     finish("reports", 1);
     open("queues/reports/schedules");
     browser.await("every 1s\\s+paused");
-    checkAppearance("schedules");
+    browser.checkAppearance("schedules");
     confirm("Resume", "vez schedule resume reports");
     succeed("reports", 1);
 
@@ -168,7 +168,7 @@ final class ConsoleRepairIT {
     awaitOverview(queue, "acme is blocked by a message with 11 failed attempts");
     browser.click("Show blocking message");
     browser.await("First message.*\\s+HTTP 500");
-    checkAppearance(queue);
+    browser.checkAppearance(queue);
     confirm(repair, "vez (message|retry) ");
     succeed(queue, left);
 
@@ -192,7 +192,7 @@ final class ConsoleRepairIT {
     browser.await("Retry all[\\s\\S]+Latest errors[\\s\\S]+timeout");
     browser.clickFirst(".tabs [data-key=retrying]");
     browser.await("441 retrying messages");
-    checkAppearance("retrying");
+    browser.checkAppearance("retrying");
     browser.click("Retry: invalid token");
     submit("Retry", "Retry 41 messages of acme in orders now");
     confirm("Retry all", "Retry 400 messages of acme in orders now");
@@ -240,25 +240,6 @@ final class ConsoleRepairIT {
   private static void finish(String queue, int jobs) throws IOException, InterruptedException {
     succeed(queue, jobs);
     awaitOverview(queue, "No queue has a problem");
-  }
-
-  private static void checkAppearance(String page) throws IOException {
-    browser.loadAccessibilityRules();
-    checkAppearance(page, 390, "light");
-    checkAppearance(page, 1240, "dark");
-    checkAppearance(page, 1240, "light");
-  }
-
-  private static void checkAppearance(String page, int width, String scheme) throws IOException {
-    browser.show(width, 900, scheme);
-    browser.assertAccessible(page);
-    assertThat(browser.evaluate("document.documentElement.scrollWidth").getAsInt())
-        .isEqualTo(width);
-    String pictures = System.getProperty("vez.pictures");
-    if (pictures != null) {
-      Files.write(
-          Path.of(pictures, "%s-%d-%s.png".formatted(page, width, scheme)), browser.picture());
-    }
   }
 
   private static void declare(String queue, String settings)
