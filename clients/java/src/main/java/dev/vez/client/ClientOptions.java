@@ -115,7 +115,7 @@ public final class ClientOptions {
     return workerName;
   }
 
-  /** Middleware, context headers and OpenTelemetry. */
+  /** Middleware, outcome hooks, context headers and OpenTelemetry. */
   public Instrumentation instrumentation() {
     return instrumentation;
   }

@@ -1,6 +1,7 @@
 package dev.vez.client;
 
 import dev.vez.client.internal.Arguments;
+import dev.vez.client.internal.worker.SubscriberOptions;
 import java.time.Duration;
 import java.util.Objects;
 
@@ -15,8 +16,8 @@ public final class ConsumeOptions {
   /**
    * Adapts the prefetch to the speed of the handlers. If a job takes at least ten round trips to
    * the broker, the consumer only fetches a message when a handler is free. For shorter jobs, it
-   * also prefetches as many messages as the handlers process in 10 milliseconds or in two round
-   * trips, but at least 1 and at most 256. So slow jobs wait in the broker, which distributes them
+   * also prefetches as many messages as the handlers have finished in the last 10 milliseconds or
+   * two round trips, but at most 256. So slow jobs wait in the broker, which distributes them
    * fairly among tenants and workers, and fast handlers never run out of messages.
    */
   public static final int ADAPTIVE_PREFETCH = 0;
@@ -47,8 +48,8 @@ public final class ConsumeOptions {
   }
 
   /**
-   * Number of jobs that run in parallel, 1 to 100,000; with Java 24 or later, each has a virtual
-   * thread.
+   * Number of jobs that run in parallel, 1 to 100,000. Each has a thread, which is virtual if there
+   * are more than 1,000 and the program runs on Java 24 or later.
    */
   public int concurrency() {
     return concurrency;
@@ -76,6 +77,18 @@ public final class ConsumeOptions {
    */
   public Duration shutdownTimeout() {
     return shutdownTimeout;
+  }
+
+  /** Converts the options for a state machine, whose prefetch excludes the running jobs. */
+  SubscriberOptions forSubscriber(Duration timeout) {
+    int slots = prefetch == ADAPTIVE_PREFETCH ? concurrency : Math.min(concurrency, prefetch);
+    return new SubscriberOptions(
+        slots,
+        prefetch == ADAPTIVE_PREFETCH ? SubscriberOptions.ADAPTIVE : prefetch - slots,
+        Arguments.nanos(timeout) / 1_000,
+        Arguments.nanos(shutdownTimeout) / 1_000,
+        SubscriberOptions.REPORTED_STARTS,
+        maxJobs == 0 ? Long.MAX_VALUE : maxJobs);
   }
 
   /** Returns a copy with the given number of parallel jobs. */

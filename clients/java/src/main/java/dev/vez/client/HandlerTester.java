@@ -85,9 +85,10 @@ public final class HandlerTester implements Publisher {
   /**
    * Runs a handler on this thread. The payload is encoded and decoded as with a broker.
    *
+   * @throws AssertionError if the job is {@linkplain Decline declined}; the verdict is its cause
    * @throws Error if the handler throws one, such as a failed assertion
    */
-  public Outcome run(JobHandler handler, Message message) {
+  public HandlerResult run(JobHandler handler, Message message) {
     Job job = job(message.queue(), message.checked(codec).build());
     boolean isStopped = job.stopReason().isPresent();
     try {
@@ -97,9 +98,9 @@ public final class HandlerTester implements Publisher {
       handler.handle(job);
       var unused = job.output().done(); // Checks the result.
       checkConflicts(job.output().messages());
-      return new Outcome(job, null);
+      return new HandlerResult(job, null);
     } catch (Exception failure) {
-      return new Outcome(job, failure);
+      return new HandlerResult(job, failure).unlessDeclined();
     } finally {
       if (isStopped) {
         boolean unused = Thread.interrupted();

@@ -24,23 +24,26 @@ import java.util.stream.Stream;
 public final class Instrumentation {
 
   /**
-   * No middleware or headers. Spans and metrics go to the global OpenTelemetry instance, if there
-   * is one.
+   * No middleware, hooks or headers. Spans and metrics go to the global OpenTelemetry instance, if
+   * there is one.
    */
   public static final Instrumentation DEFAULT =
-      new Instrumentation(List.of(), List.of(), GlobalTelemetry.INSTANCE, () -> {});
+      new Instrumentation(List.of(), List.of(), List.of(), GlobalTelemetry.INSTANCE, () -> {});
 
   private final List<Middleware> middleware;
+  private final List<OutcomeHook> outcomeHooks;
   private final List<Supplier<Map<String, String>>> headers;
   private final Telemetry telemetry;
   private final Runnable beforePublish;
 
   private Instrumentation(
       List<Middleware> middleware,
+      List<OutcomeHook> outcomeHooks,
       List<Supplier<Map<String, String>>> headers,
       Telemetry telemetry,
       Runnable beforePublish) {
     this.middleware = middleware;
+    this.outcomeHooks = outcomeHooks;
     this.headers = headers;
     this.telemetry = telemetry;
     this.beforePublish = beforePublish;
@@ -50,6 +53,17 @@ public final class Instrumentation {
   public Instrumentation withMiddleware(Middleware inner) {
     return new Instrumentation(
         append(middleware, Objects.requireNonNull(inner, "middleware")),
+        outcomeHooks,
+        headers,
+        telemetry,
+        beforePublish);
+  }
+
+  /** Returns a copy with one more hook for outcomes, which runs after the earlier ones. */
+  public Instrumentation withOutcomeHook(OutcomeHook hook) {
+    return new Instrumentation(
+        middleware,
+        append(outcomeHooks, Objects.requireNonNull(hook, "hook")),
         headers,
         telemetry,
         beforePublish);
@@ -63,6 +77,7 @@ public final class Instrumentation {
   public Instrumentation withHeaders(Supplier<Map<String, String>> supplier) {
     return new Instrumentation(
         middleware,
+        outcomeHooks,
         append(headers, Objects.requireNonNull(supplier, "supplier")),
         telemetry,
         beforePublish);
@@ -75,7 +90,7 @@ public final class Instrumentation {
   public Instrumentation withOpenTelemetry(OpenTelemetry instance) {
     Objects.requireNonNull(instance, "instance");
     return new Instrumentation(
-        middleware, headers, OpenTelemetryAdapter.of(instance), beforePublish);
+        middleware, outcomeHooks, headers, OpenTelemetryAdapter.of(instance), beforePublish);
   }
 
   /**
@@ -84,7 +99,7 @@ public final class Instrumentation {
    */
   public Instrumentation withPublishCheck(Runnable check) {
     return new Instrumentation(
-        middleware, headers, telemetry, Objects.requireNonNull(check, "check"));
+        middleware, outcomeHooks, headers, telemetry, Objects.requireNonNull(check, "check"));
   }
 
   private static <T> List<T> append(List<T> list, T last) {
@@ -126,6 +141,10 @@ public final class Instrumentation {
 
   List<Middleware> middleware() {
     return middleware;
+  }
+
+  List<OutcomeHook> outcomeHooks() {
+    return outcomeHooks;
   }
 
   Telemetry telemetry() {

@@ -22,8 +22,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>If the job should stop, the client sets {@link #stopReason} and interrupts the handler's
  * thread. Returning still means success, so a handler that gives up must throw an exception. After
- * 5 seconds, the client settles the message without the handler, which may then overlap with the
- * next delivery.
+ * 5 seconds, the client abandons the handler: it settles the message, and gives the slot to another
+ * job. An abandoned handler may overlap with the next delivery.
  */
 public final class Job {
 
@@ -120,9 +120,8 @@ public final class Job {
   /**
    * Decodes the payload with the client's {@link JsonCodec}.
    *
-   * @throws Permanent if the payload is not JSON of this type, or is {@code null}
-   * @throws UnsupportedOperationException if the program has neither Jackson nor a codec, or if
-   *     Jackson does not support the class
+   * @throws Decline if the payload is not JSON of this type, or is {@code null}; if the program has
+   *     neither Jackson nor a codec; or if Jackson does not support the class
    */
   public <T> T json(Class<T> type) {
     return Payloads.decode(payload(), type, codec);
@@ -294,7 +293,7 @@ public final class Job {
    * Applies the attempts and the timeout of the job's type. Returns false if one exceeds the
    * queue's.
    *
-   * @throws Permanent if crashes or expired leases have used up the attempts
+   * @throws Permanent if the job must not start again
    */
   boolean limitTo(JobType type) {
     state.markTypeKnown();
@@ -310,7 +309,11 @@ public final class Job {
     boolean attemptsFit = delivery.getMaxAttempts() == 0 || max <= delivery.getMaxAttempts();
     if (max > 0 && attemptsFit) {
       if (attempts() >= max) {
-        throw new Permanent("the job has used all " + max + " attempts of its type");
+        throw new Permanent("all " + max + " attempts of its type have already failed");
+      }
+      if (max == 1 && delivery.getLosses() != 0) {
+        throw new Permanent(
+            "its worker was lost while this job was running, and its type allows only one attempt");
       }
       state.setLastOfType(attempts() == max - 1);
     }

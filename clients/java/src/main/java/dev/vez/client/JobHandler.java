@@ -50,8 +50,8 @@ public interface JobHandler {
   }
 
   /**
-   * Returns the handler of a job type. An invalid payload is a {@link Permanent} failure. On its
-   * own, the handler treats other types as a {@link #route} does.
+   * Returns the handler of a job type. A job with an invalid payload is {@linkplain Decline
+   * declined}. On its own, the handler treats other types as a {@link #route} does.
    *
    * @throws IllegalArgumentException if the class has no valid {@link JobType}
    */
@@ -62,9 +62,9 @@ public interface JobHandler {
 
   /**
    * Combines the handlers of a queue's job types. One handler may be untyped, and gets all other
-   * jobs. Without this fallback, a message without a type fails, and a job of an unknown type is
-   * snoozed for 10 seconds, so that a rolling deployment costs no attempts. Such jobs fail once the
-   * route has seen their type for 15 minutes.
+   * jobs. Without this fallback, the worker {@linkplain Decline declines} them, so that a rolling
+   * deployment costs no attempts. A job of an unknown type is offered again until a worker has a
+   * handler for it, and never becomes a dead letter.
    *
    * @throws IllegalArgumentException if there is no handler, or two for one type, or two untyped
    *     ones

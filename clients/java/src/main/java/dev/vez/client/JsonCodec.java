@@ -31,9 +31,6 @@ public interface JsonCodec {
   /** Returns the value as JSON in UTF-8. If it throws, the message is not published. */
   byte[] encode(Object value) throws Exception;
 
-  /**
-   * Returns the value of JSON in UTF-8. If it throws, the job fails {@linkplain Permanent
-   * permanently}, except for an {@link UnsupportedOperationException}.
-   */
+  /** Returns the value of JSON in UTF-8. If it throws, the job is {@linkplain Decline declined}. */
   <T> T decode(byte[] json, Class<T> type) throws Exception;
 }

@@ -357,7 +357,7 @@ public final class Message {
       if (type != null) {
         try {
           var unused = Payloads.decode(encoded.getPayload().toByteArray(), json.getClass(), codec);
-        } catch (Permanent | UnsupportedOperationException e) {
+        } catch (Decline e) {
           throw new IllegalArgumentException("Invalid payload: " + e.getMessage(), e);
         }
       }

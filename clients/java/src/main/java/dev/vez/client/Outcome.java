@@ -1,49 +1,36 @@
 package dev.vez.client;
 
-import dev.vez.client.internal.worker.HandlerFailure;
-import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How a handler ended in a test; see {@link HandlerTester} and {@link TemporaryBroker#drain}.
+ * How an attempt has ended, as the broker has decided; see {@link OutcomeHook}.
  *
- * @param job the job, with the amounts that the handler has {@linkplain Job#used() used}
- * @param failure what the handler has thrown; null if it has returned
+ * @param kind what has become of the job
+ * @param error what the handler has thrown; a {@link Permanent} if the broker has rejected the
+ *     job's messages or result; a {@link java.util.concurrent.TimeoutException} with the handler's
+ *     stack if it was abandoned; otherwise null
+ * @param isError whether an error tracker should report the error: a job's first unexpected
+ *     failure, and its dead letter
  */
-public record Outcome(Job job, @Nullable Throwable failure) {
+public record Outcome(Kind kind, @Nullable Throwable error, boolean isError) {
 
-  /** Returns whether the handler has returned, so that the message is acked. */
-  public boolean isSuccess() {
-    return failure == null;
-  }
-
-  /** Returns the value of a {@linkplain JobHandler#returning handler}; null if there is none. */
-  public @Nullable Object result() {
-    return isSuccess() ? job.output().result() : null;
-  }
-
-  /**
-   * Returns the messages of {@link Job#then} and {@link Job#batch} for a queue, with the lane that
-   * they inherit; none after a failure.
-   */
-  public List<Message> published(String queue) {
-    return job.output().messages().stream()
-        .filter(each -> isSuccess() && each.message().queue().equals(queue))
-        .map(each -> each.message().inheriting(job.lane()))
-        .toList();
-  }
-
-  /**
-   * Returns the handler's verdict; null if it has returned, or has failed without one. A failure of
-   * the last attempt that a {@link JobType} allows is {@link Permanent}.
-   */
-  public @Nullable Verdict verdict() {
-    if (failure == null) {
-      return null;
-    }
-    HandlerFailure described = HandlerRunner.failureOf(failure);
-    return job.state().exhaustsAttempts(described)
-        ? new Permanent(described.text(), failure)
-        : HandlerRunner.verdictOf(failure);
+  /** What has become of a job. */
+  public enum Kind {
+    /** The broker has applied its ack. */
+    SUCCEEDED,
+    /** The attempt has counted, and the job will run again. */
+    RETRYING,
+    /** The attempt has not counted, as after {@link Snooze} or {@link Decline}. */
+    POSTPONED,
+    /** It is a dead letter. */
+    DEAD,
+    /** It was cancelled or replaced, or has expired. */
+    CANCELLED,
+    /** It has returned to its queue, as during a shutdown. */
+    RELEASED,
+    /** Its lease had ended, so another worker may run it. */
+    LOST,
+    /** The broker's answer is missing. */
+    UNKNOWN
   }
 }

@@ -27,11 +27,16 @@ public final class Pause extends Verdict {
    * does not apply to the message, the attempt fails as without a verdict.
    */
   public Pause(Duration duration, String limit) {
-    this(duration, limit, false);
+    this(duration, limit, null);
   }
 
-  private Pause(Duration duration, String limit, boolean isMinimum) {
-    super("pause " + ("".equals(limit) ? "the tenant" : limit) + " for " + duration, null);
+  /** Creates the verdict, with the exception that has caused it. The limit may be empty. */
+  public Pause(Duration duration, String limit, @Nullable Throwable cause) {
+    this(duration, limit, cause, false);
+  }
+
+  private Pause(Duration duration, String limit, @Nullable Throwable cause, boolean isMinimum) {
+    super("pause " + ("".equals(limit) ? "the tenant" : limit) + " for " + duration, cause);
     this.duration = bounded("duration", duration);
     this.limit = Arguments.limitName("limit", limit);
     this.isMinimum = isMinimum;
@@ -44,7 +49,7 @@ public final class Pause extends Verdict {
 
   /** Like {@link RetryAfter#fromHeader}, but pauses a shared limit for the header's delay. */
   public static RuntimeException fromHeader(@Nullable String header, String limit) {
-    return RetryAfterHeader.toVerdict(header, duration -> new Pause(duration, limit, true));
+    return RetryAfterHeader.toVerdict(header, duration -> new Pause(duration, limit, null, true));
   }
 
   /** Returns how long the pause lasts. */

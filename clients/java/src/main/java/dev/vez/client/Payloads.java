@@ -75,12 +75,13 @@ final class Payloads {
         checkRequired(value);
       }
       return value;
-    } catch (UnsupportedOperationException | Permanent known) {
+    } catch (Decline known) {
       throw known;
     } catch (Exception e) {
       String kind = e.getClass().getSimpleName();
-      if (kind.equals("InvalidDefinitionException")) { // Jackson cannot decode this class at all.
-        throw new UnsupportedOperationException(e.getMessage(), e);
+      // The program has no codec, or Jackson cannot decode this class at all.
+      if (e instanceof UnsupportedOperationException || kind.equals("InvalidDefinitionException")) {
+        throw invalid(type, String.valueOf(e.getMessage()));
       }
       // The exception quotes the payload, so only the field from Jackson's reference chain is kept.
       Matcher field =
@@ -125,7 +126,7 @@ final class Payloads {
             .anyMatch(each -> each.annotationType().getSimpleName().equals("Nullable"));
   }
 
-  private static Permanent invalid(Class<?> type, String problem) {
-    return new Permanent("cannot decode the payload as " + type.getName() + ": " + problem);
+  private static Decline invalid(Class<?> type, String problem) {
+    return new Decline("cannot decode the payload as " + type.getName() + ": " + problem);
   }
 }

@@ -18,11 +18,16 @@ public final class RetryAfter extends Verdict {
 
   /** Creates the verdict, with a delay of up to 7 days. */
   public RetryAfter(Duration delay) {
-    this(delay, false);
+    this(delay, null);
   }
 
-  private RetryAfter(Duration delay, boolean isMinimum) {
-    super("retry after " + delay, null);
+  /** Creates the verdict, with the exception that has caused it. */
+  public RetryAfter(Duration delay, @Nullable Throwable cause) {
+    this(delay, cause, false);
+  }
+
+  private RetryAfter(Duration delay, @Nullable Throwable cause, boolean isMinimum) {
+    super("retry after " + delay, cause);
     this.delay = bounded("delay", delay);
     this.isMinimum = isMinimum;
   }
@@ -33,7 +38,7 @@ public final class RetryAfter extends Verdict {
    * invalid, returns an ordinary exception, so that the job is retried with the backoff.
    */
   public static RuntimeException fromHeader(@Nullable String header) {
-    return RetryAfterHeader.toVerdict(header, delay -> new RetryAfter(delay, true));
+    return RetryAfterHeader.toVerdict(header, delay -> new RetryAfter(delay, null, true));
   }
 
   /** Returns how long the message waits. */

@@ -15,7 +15,12 @@ public final class Snooze extends Verdict {
 
   /** Creates the verdict, with a delay of up to 7 days. The broker waits for at least a second. */
   public Snooze(Duration delay) {
-    super("snooze for " + delay, null);
+    this(delay, null);
+  }
+
+  /** Creates the verdict, with the exception that has caused it. */
+  public Snooze(Duration delay, @Nullable Throwable cause) {
+    super("snooze for " + delay, cause);
     this.delay = bounded("delay", delay);
   }
 

@@ -4,13 +4,14 @@ import dev.vez.client.internal.Environment;
 import dev.vez.client.internal.PackagedBroker;
 import dev.vez.client.internal.Threads;
 import dev.vez.client.internal.connection.RetryingCalls;
-import dev.vez.client.internal.worker.Delivery;
 import dev.vez.client.internal.worker.HandlerFailure;
+import dev.vez.client.internal.worker.JobLog;
+import dev.vez.client.internal.worker.JobState;
+import dev.vez.client.internal.worker.SingleJob;
 import dev.vez.protos.vez.v1.ExplainRequest;
 import dev.vez.protos.vez.v1.ReceiveRequest;
 import dev.vez.protos.vez.v1.SettleRequest;
 import dev.vez.protos.vez.v1.SettleResponse;
-import dev.vez.protos.vez.v1.SettleStatus;
 import dev.vez.protos.vez.v1.VezAdminGrpc;
 import dev.vez.protos.vez.v1.VezServiceGrpc;
 import java.io.BufferedReader;
@@ -18,6 +19,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
@@ -119,41 +121,46 @@ public final class TemporaryBroker implements AutoCloseable {
    * It does not wait for scheduled messages, retries or limits. Jobs get no stop signal, and must
    * end within the queue's visibility timeout.
    *
-   * @return the outcomes, in the order of delivery
+   * @return how the handler has ended for each job, in the order of delivery
    * @throws VezException if a call fails, for example because the queue does not exist
    * @throws IllegalStateException if the broker refuses to settle a job
+   * @throws AssertionError if a job is {@linkplain Decline declined}; the verdict is its cause
    * @throws Error if the handler throws one, such as a failed assertion
    */
-  public List<Outcome> drain(String queue, JobHandler handler) {
+  public List<HandlerResult> drain(String queue, JobHandler handler) {
     ReceiveRequest receive = ReceiveRequest.newBuilder().setQueue(queue).build();
     ExplainRequest explain = ExplainRequest.newBuilder().setQueue(queue).build();
     RetryingCalls calls = client.calls();
     HandlerRunner runner = new HandlerRunner(handler, options);
-    List<Outcome> outcomes = new ArrayList<>();
+    List<HandlerResult> results = new ArrayList<>();
     while (true) {
       var received = calls.atMostOnce(VezServiceGrpc.getReceiveMethod(), receive);
       if (received.getDeliveriesCount() == 0) {
         if (calls.idempotent(VezAdminGrpc.getExplainMethod(), explain).getWorkersWanted() == 0) {
-          return outcomes;
+          return results;
         }
         continue;
       }
-      Delivery delivery = new Delivery(received.getDeliveries(0), System.nanoTime());
-      Job job = runner.jobOf(delivery);
-      HandlerFailure failure = runner.run(delivery, job);
-      SettleRequest.Builder settle = SettleRequest.newBuilder().setQueue(queue);
-      delivery.settle(failure).addTo(settle);
-      SettleResponse answer =
-          calls.atMostOnce(VezServiceGrpc.getSettleMessagesMethod(), settle.build());
-      if (failure != null && failure.cause() instanceof Error error) {
+      JobState state = new JobState(received.getDeliveries(0));
+      var call = runner.prepare(state);
+      Map<String, String> logContext = JobLog.context();
+      try {
+        SingleJob.run(state, call, settle -> settle(calls, queue, settle));
+      } finally {
+        JobLog.enter(logContext, null);
+      }
+      HandlerFailure failure = state.failure();
+      Throwable thrown = failure == null ? null : failure.error();
+      if (thrown instanceof Error error) {
         throw error;
       }
-      if (!answer.getResultsList().contains(SettleStatus.SETTLE_STATUS_SETTLED)
-          && !answer.getResultsList().contains(SettleStatus.SETTLE_STATUS_CANCELLED)) {
-        throw new IllegalStateException("Cannot settle message " + delivery.id() + ": " + answer);
-      }
-      outcomes.add(new Outcome(job, failure == null ? null : failure.cause()));
+      results.add(new HandlerResult(call.job(), thrown).unlessDeclined());
     }
+  }
+
+  private static SettleResponse settle(RetryingCalls calls, String queue, SettleRequest request) {
+    return calls.atMostOnce(
+        VezServiceGrpc.getSettleMessagesMethod(), request.toBuilder().setQueue(queue).build());
   }
 
   /** Closes the client, and stops the broker. Idempotent. */

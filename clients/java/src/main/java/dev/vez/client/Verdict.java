@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * <p>A negative duration counts as zero. More than 7 days count as 7 days, with a warning.
  */
 public abstract sealed class Verdict extends RuntimeException
-    permits RetryAfter, Snooze, Permanent, Pause {
+    permits RetryAfter, Snooze, Permanent, Pause, Decline {
 
   private static final long serialVersionUID = 1L;
   private static final Duration DURATION_MAX = Duration.ofDays(7);

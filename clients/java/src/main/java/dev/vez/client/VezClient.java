@@ -9,8 +9,8 @@ import dev.vez.client.internal.connection.CallException;
 import dev.vez.client.internal.connection.Channels;
 import dev.vez.client.internal.connection.RetryingCalls;
 import dev.vez.client.internal.publisher.PublishWarnings;
+import dev.vez.client.internal.worker.Now;
 import dev.vez.client.internal.worker.Subscriber;
-import dev.vez.client.internal.worker.SubscriberOptions;
 import dev.vez.client.internal.worker.Worker;
 import dev.vez.protos.vez.v1.CancelAllRequest;
 import dev.vez.protos.vez.v1.CancelRequest;
@@ -35,6 +35,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -85,10 +86,15 @@ public final class VezClient implements Publisher, AutoCloseable {
 
   /** Creates a client over an existing channel. */
   VezClient(ManagedChannel channel, ClientOptions options) {
+    this(channel, options, Now::read, Environment.variable("VEZ_HEARTBEAT_FILE", ""));
+  }
+
+  /** Creates a client whose consumers have this clock and heartbeat file. */
+  VezClient(ManagedChannel channel, ClientOptions options, Supplier<Now> clock, String heartbeat) {
     this.channel = channel;
     this.calls = new RetryingCalls(channel, options.timeout(), VezException::from);
     this.options = options;
-    this.worker = new Worker(channel, options.workerName());
+    this.worker = new Worker(channel, options.workerName(), clock, heartbeat);
     try {
       Runtime.getRuntime().addShutdownHook(shutdownHook);
     } catch (IllegalStateException exiting) {
@@ -499,9 +505,11 @@ public final class VezClient implements Publisher, AutoCloseable {
    * Runs a handler for each message of a queue, until the consumer or the client is closed. Returns
    * at once; see {@link #run}. A message stays leased as long as its handler runs. The consumer
    * reconnects if its connection breaks. If the queue does not exist, it logs a warning and waits.
+   * Each job starts with a copy of the calling thread's MDC, and with its context class loader.
    *
    * @param concurrency number of jobs that run in parallel, 1 to 100,000
    * @throws IllegalStateException if the client is closed
+   * @throws java.io.UncheckedIOException if the heartbeat file of {@link #health} cannot be written
    */
   public Consumer consume(String queue, int concurrency, JobHandler handler) {
     return consume(queue, ConsumeOptions.DEFAULT.withConcurrency(concurrency), handler);
@@ -518,12 +526,7 @@ public final class VezClient implements Publisher, AutoCloseable {
     Subscriber subscriber =
         worker.subscribe(
             queue,
-            new SubscriberOptions(
-                consumeOptions.concurrency(),
-                consumeOptions.prefetch(),
-                consumeOptions.maxJobs(),
-                consumeOptions.shutdownTimeout(),
-                options.timeout()),
+            consumeOptions.forSubscriber(options.timeout()),
             new HandlerRunner(handler, options));
     return new Consumer() {
       @Override
@@ -543,7 +546,8 @@ public final class VezClient implements Publisher, AutoCloseable {
    * the thread is interrupted, with the interrupt flag set.
    *
    * @throws VezException as soon as the broker rejects a consumer, for example because the API key
-   *     was revoked. The other consumers continue until the client is closed
+   *     was revoked, or a consumer has ended with {@code HANDLERS_HUNG}; see {@link #health}. The
+   *     other consumers continue until the client is closed
    */
   public void run() {
     try {
@@ -554,8 +558,26 @@ public final class VezClient implements Publisher, AutoCloseable {
   }
 
   /**
+   * Checks whether the process should be restarted, for a liveness probe. It does not contact the
+   * broker, and does not fail because the broker is down. A client without consumers is healthy.
+   * While all consumers of the process are, it touches the file {@code VEZ_HEARTBEAT_FILE} once a
+   * second, if this environment variable is set.
+   *
+   * @throws VezException with the code {@code ABORTED} and the reason {@code HANDLERS_HUNG} if a
+   *     consumer has as many abandoned handlers as slots, and at least four; with {@code
+   *     WORKER_STALLED} if one has been blocked for 30 seconds; or with the broker's rejection of a
+   *     consumer, until its queue is consumed again
+   */
+  public void health() {
+    CallException problem = worker.problem().orElse(null);
+    if (problem != null) {
+      throw VezException.from(problem);
+    }
+  }
+
+  /**
    * Closes the consumers as {@link Consumer#close} does, waits for the messages that were sent, and
-   * closes the connections. Idempotent. In a handler, it returns without waiting.
+   * closes the connections. Idempotent. In a handler or hook, it returns without waiting.
    */
   @Override
   public void close() {

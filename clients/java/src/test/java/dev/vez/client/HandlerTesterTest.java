@@ -44,7 +44,7 @@ final class HandlerTesterTest {
               return CompletableFuture.completedFuture((int) job.counts().orElseThrow().failed());
             });
 
-    Outcome outcome =
+    HandlerResult outcome =
         tester
             .progress(2)
             .counts(new Counts(0, 1, 7, 0, false))
@@ -63,7 +63,7 @@ final class HandlerTesterTest {
   void shouldShowTheInheritedLane() {
     Message next = Message.of("q", "x");
 
-    Outcome outcome =
+    HandlerResult outcome =
         tester.run(
             job -> List.of(next, next.lane(""), next.lane("own")).forEach(job::then),
             next.lane("import"));
@@ -136,7 +136,7 @@ final class HandlerTesterTest {
 
     mistakes.forEach(
         (text, handler) -> {
-          Outcome outcome = tester.run(handler, next.tenant("acme"));
+          HandlerResult outcome = tester.run(handler, next.tenant("acme"));
           assertThat(outcome.failure()).hasMessageContaining(text);
           assertThat(outcome.published("q")).isEmpty();
         });
@@ -150,7 +150,7 @@ final class HandlerTesterTest {
           throw new IllegalStateException("incomplete");
         };
 
-    Outcome outcome =
+    HandlerResult outcome =
         tester.run(
             job ->
                 assertThatThrownBy(() -> job.batch(Message.of("q", "done"), failing))
@@ -163,7 +163,7 @@ final class HandlerTesterTest {
 
   @Test
   void shouldReturnTheJobAndWhatItHasPublished() {
-    Outcome outcome =
+    HandlerResult outcome =
         tester
             .attempts(2)
             .lastAttempt(true)
@@ -246,10 +246,11 @@ final class HandlerTesterTest {
   }
 
   @Test
-  void shouldFailPermanentlyIfThePayloadCannotBeDecoded() {
-    Outcome outcome = tester.run(job -> job.json(Integer.class), Message.of("q", "{"));
-
-    assertThat(outcome.verdict()).isInstanceOf(Permanent.class).hasMessageContaining("Integer");
+  void shouldFailTheTestIfThePayloadCannotBeDecoded() {
+    assertThatThrownBy(() -> tester.run(job -> job.json(Integer.class), Message.of("q", "{")))
+        .isInstanceOf(AssertionError.class)
+        .hasCauseInstanceOf(Decline.class)
+        .hasMessageContaining("Integer");
   }
 
   /** A deployment that lacks a library must not turn all messages into dead letters. */
@@ -257,12 +258,8 @@ final class HandlerTesterTest {
   void shouldAskForAJsonLibraryWithoutAVerdict() {
     HandlerTester plain = new HandlerTester();
 
-    Outcome outcome = plain.run(job -> job.json(Integer.class), Message.of("q", "1"));
-
-    assertThat(outcome.verdict()).isNull();
-    assertThat(outcome.failure()).hasMessageContaining("jackson-databind");
-    assertThatThrownBy(() -> plain.publish(Message.of("q", 1)))
-        .isInstanceOf(IllegalArgumentException.class)
+    assertThatThrownBy(() -> plain.run(job -> job.json(Integer.class), Message.of("q", "1")))
+        .hasCauseInstanceOf(Decline.class)
         .hasMessageContaining("jackson-databind");
   }
 

@@ -4,6 +4,7 @@ import static dev.vez.client.SubscriberTest.until;
 import static io.opentelemetry.api.common.AttributeKey.stringKey;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import ch.qos.logback.classic.Logger;
 import dev.vez.protos.vez.v1.NewMessage;
@@ -16,21 +17,28 @@ import io.opentelemetry.sdk.testing.exporter.InMemorySpanExporter;
 import io.opentelemetry.sdk.trace.SdkTracerProvider;
 import io.opentelemetry.sdk.trace.data.SpanData;
 import io.opentelemetry.sdk.trace.export.SimpleSpanProcessor;
+import io.sentry.Breadcrumb;
+import io.sentry.IScopes;
 import io.sentry.Sentry;
 import io.sentry.SentryEvent;
 import io.sentry.logback.SentryAppender;
+import io.sentry.protocol.User;
 import io.sentry.transport.NoOpTransport;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.FutureTask;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.slf4j.LoggerFactory;
+import org.slf4j.MDC;
 
 /** Middleware and context headers, and what the SDKs of OpenTelemetry and Sentry receive. */
 @Timeout(120)
@@ -66,7 +74,7 @@ final class InstrumentationTest {
     throw new IOException("attempt " + (job.attempts() + 1));
   }
 
-  private static Outcome run(JobHandler handler, Middleware middleware) {
+  private static HandlerResult run(JobHandler handler, Middleware middleware) {
     return new HandlerTester()
         .run(MiddlewareCall.chain(List.of(middleware), handler), Message.of("q", ""));
   }
@@ -82,7 +90,7 @@ final class InstrumentationTest {
 
     until(() -> broker.nacks().size() == 1);
     assertThat(broker.nacks().getFirst().hasPermanent()).isTrue();
-    assertThat(broker.nacks().getFirst().getError()).isEqualTo("outer inner attempt 1");
+    assertThat(broker.nacks().getFirst().getError()).startsWith("outer inner attempt 1; caused by");
   }
 
   private static Middleware prefixing(String name) {
@@ -125,7 +133,7 @@ final class InstrumentationTest {
               return "result";
             });
 
-    Outcome outcome =
+    HandlerResult outcome =
         run(
             slow,
             (_, next) -> {
@@ -191,7 +199,7 @@ final class InstrumentationTest {
     deliver("a", broker.batches.take().getMessages(0), 0);
     until(() -> broker.done().size() == 1);
     deliver("b", broker.done().getFirst().getPublish(0).getMessages(0), 0);
-    until(() -> broker.nacks().size() == 1);
+    until(() -> exporter.getFinishedSpanItems().size() == 3);
 
     List<SpanData> spans = exporter.getFinishedSpanItems();
     assertThat(spans)
@@ -220,12 +228,144 @@ final class InstrumentationTest {
                     point ->
                         point.getAttributes().get(stringKey("messaging.vez.job.type"))
                             + " "
+                            + point.getAttributes().get(stringKey("messaging.vez.outcome"))
+                            + " "
                             + point.getAttributes().get(stringKey("error.type"))))
-        .containsExactlyInAnyOrder("order null", "null java.io.IOException");
+        .containsExactlyInAnyOrder("order succeeded null", "null retrying java.io.IOException");
   }
 
   @Test
-  void shouldReportTheFirstFailureAndTheDeadLetterToSentry() {
+  void shouldGiveEachJobAndItsHookAFreshCopyOfTheLogContext() {
+    List<String> seen = new CopyOnWriteArrayList<>();
+    try (var _ = MDC.putCloseable("user", "nobody")) {
+      start(
+          Instrumentation.DEFAULT.withOutcomeHook(
+              (_, outcome) -> {
+                seen.add(outcome.kind() + " " + MDC.get("user") + " " + MDC.get("vez_id"));
+                throw new IllegalStateException("changes nothing");
+              }),
+          job -> MDC.put("user", MDC.get("user") + "+" + job.text()));
+    }
+    broker.deliver("a", "b");
+    until(() -> broker.acked().size() == 2);
+    client.close();
+
+    assertThat(seen).containsExactly("SUCCEEDED nobody+a id-of-a", "SUCCEEDED nobody+b id-of-b");
+  }
+
+  @Test
+  void shouldStopStartingJobsOnlyWhenASlowHookHasALargeBacklog() {
+    Semaphore calls = new Semaphore(0);
+    start(Instrumentation.DEFAULT.withOutcomeHook((_, _) -> calls.acquire()), _ -> {});
+    broker.deliver(IntStream.range(0, 2_500).mapToObj(i -> "m" + i).toArray(String[]::new));
+    until(() -> broker.acked().size() > 1_000);
+    until(
+        () -> {
+          broker.clockOffset.addAndGet(1_000_000);
+          return catchThrowable(client::health) instanceof VezException e
+              && e.reason().equals("WORKER_STALLED");
+        });
+    assertThat(broker.acked()).hasSizeLessThan(2_500);
+
+    calls.release(2_501);
+
+    broker.deliver("last");
+    until(() -> broker.acked().contains("last"));
+  }
+
+  @Test
+  void shouldLogTheFirstFailureAndTheDeadLetterForSentry() {
+    List<SentryEvent> events =
+        withSentry(
+            () -> {
+              start(
+                  Instrumentation.DEFAULT,
+                  job -> {
+                    throw job.isLastAttempt() ? new Permanent("last") : new IOException(job.text());
+                  });
+              for (int attempts = 0; attempts < 3; attempts++) {
+                deliver("a" + attempts, NewMessage.newBuilder().setType("order").build(), attempts);
+              }
+              until(() -> broker.nacks().size() == 3);
+            });
+
+    assertThat(events)
+        .map(event -> String.valueOf(event.getThrowable()))
+        .containsExactly("java.io.IOException: a0", "dev.vez.client.Permanent: last");
+    assertThat(events.getLast().getContexts().get("MDC"))
+        .isEqualTo(
+            Map.of(
+                "vez_queue",
+                "orders",
+                "vez_type",
+                "order",
+                "vez_tenant",
+                "acme",
+                "vez_id",
+                "id-of-a2",
+                "vez_attempt",
+                "3"));
+  }
+
+  /** The README's recipe. */
+  private static Instrumentation sentry() {
+    Map<Job, IScopes> scopes = new ConcurrentHashMap<>();
+    return Instrumentation.DEFAULT
+        .withMiddleware(
+            (job, next) -> {
+              IScopes own = Sentry.forkedRootScopes("vez");
+              own.setTransaction(job.type());
+              own.setTag("vez_tenant", job.tenant());
+              scopes.put(job, own);
+              try (var _ = own.makeCurrent()) {
+                next.run();
+              }
+            })
+        .withOutcomeHook(
+            (job, outcome) -> {
+              IScopes own = scopes.remove(job);
+              if (own != null && outcome.error() != null && outcome.isError()) {
+                own.captureException(outcome.error());
+              }
+            });
+  }
+
+  @Test
+  void shouldReportARejectedAckToSentryWithOnlyItsOwnUserAndBreadcrumbs() {
+    broker.rejectsMessages = true;
+    JobHandler handler =
+        job -> {
+          Sentry.addBreadcrumb("rendering for " + job.text());
+          if (job.text().equals("acme")) {
+            User user = new User();
+            user.setId("ann");
+            Sentry.setUser(user);
+            throw new RetryAfter(Duration.ofSeconds(1));
+          }
+          job.then(Message.of("missing", ""));
+        };
+    List<SentryEvent> events =
+        withSentry(
+            () -> {
+              start(sentry(), handler);
+              deliver("acme", NewMessage.newBuilder().setType("order").build(), 0);
+              until(() -> broker.nacks().size() == 1);
+              deliver("zenith", NewMessage.newBuilder().setType("report").build(), 0);
+              until(() -> broker.nacks().size() == 2);
+            });
+
+    assertThat(events).hasSize(1);
+    SentryEvent event = events.getFirst();
+    assertThat(event.getThrowable()).isInstanceOf(Permanent.class).hasMessageEndingWith("no queue");
+    assertThat(event.getTransaction()).isEqualTo("report");
+    assertThat(event.getUser()).matches(user -> user == null || user.getId() == null);
+    assertThat(event.getBreadcrumbs())
+        .map(Breadcrumb::getMessage)
+        .containsExactly("rendering for zenith");
+  }
+
+  /** Runs a worker with Sentry's SDK and its logging integration, and returns the events. */
+  private List<SentryEvent> withSentry(Runnable worker) {
     List<SentryEvent> events = new CopyOnWriteArrayList<>();
     Sentry.init(
         options -> {
@@ -242,31 +382,12 @@ final class InstrumentationTest {
     appender.start();
     logger.addAppender(appender);
     try {
-      start(Instrumentation.DEFAULT, InstrumentationTest::fail);
-      for (int attempts = 0; attempts < 3; attempts++) {
-        deliver("a" + attempts, NewMessage.newBuilder().setType("order").build(), attempts);
-      }
-      until(() -> broker.nacks().size() == 3);
+      worker.run();
+      client.close();
     } finally {
       logger.detachAppender(appender);
       Sentry.close();
     }
-
-    assertThat(events)
-        .map(event -> String.valueOf(event.getThrowable()))
-        .containsExactly("java.io.IOException: attempt 1", "java.io.IOException: attempt 3");
-    assertThat(events.getLast().getContexts().get("MDC"))
-        .isEqualTo(
-            Map.of(
-                "vez_queue",
-                "orders",
-                "vez_type",
-                "order",
-                "vez_tenant",
-                "acme",
-                "vez_id",
-                "id-of-a2",
-                "vez_attempt",
-                "3"));
+    return events;
   }
 }

@@ -49,10 +49,9 @@ final class JobTypeTest {
     assertThat(List.of(MAIL, UNTYPED, UNTYPED.type("sms")))
         .map(each -> tester.run(route, each).result())
         .containsExactly("typed", "fallback", "fallback");
-    assertThat(tester.run(HANDLER, UNTYPED.type("sms")).verdict()).isInstanceOf(Snooze.class);
-    assertThat(tester.run(HANDLER, UNTYPED).failure())
-        .isNotInstanceOf(Verdict.class)
-        .hasMessageContaining("no job type");
+    assertThatThrownBy(() -> tester.run(HANDLER, UNTYPED.type("sms")))
+        .isInstanceOf(AssertionError.class)
+        .hasMessage("The job was declined: unknown job type sms");
   }
 
   @Test
@@ -101,21 +100,8 @@ final class JobTypeTest {
     assertThat(chain(schedule, schedule).failure()).isNull();
   }
 
-  private Outcome chain(Message... messages) {
+  private HandlerResult chain(Message... messages) {
     return tester.run(job -> List.of(messages).forEach(job::then), UNTYPED);
-  }
-
-  @Test
-  void shouldSnoozeEachUnknownTypeFor15Minutes() {
-    JobRouter route = new JobRouter(List.of(HANDLER));
-    Job sms = tester.run(FALLBACK, UNTYPED.type("sms")).job();
-    Job fax = tester.run(FALLBACK, UNTYPED.type("fax")).job();
-    long end = Duration.ofMinutes(15).toNanos();
-
-    assertThat(route.unknownType(sms, 0)).isInstanceOf(Snooze.class);
-    assertThat(route.unknownType(sms, end - 1)).isInstanceOf(Snooze.class);
-    assertThat(route.unknownType(sms, end)).isNotInstanceOf(Verdict.class);
-    assertThat(route.unknownType(fax, end)).isInstanceOf(Snooze.class);
   }
 
   @Test
@@ -159,6 +145,26 @@ final class JobTypeTest {
       SubscriberTest.until(() -> broker.nacks().size() == 1);
       assertThat(broker.nacks().getFirst().getError()).startsWith("[mail] the job was stopped");
       assertThat(broker.nacks().getFirst().hasPermanent()).isTrue();
+    }
+  }
+
+  @JobType(name = "charge", queue = "mails", maxAttempts = 1)
+  record Charge() {}
+
+  @Test
+  void shouldNotRunJobsOfUnknownTypesOrSingleAttemptsThatWereLost() {
+    try (StreamingBroker broker = new StreamingBroker()) {
+      for (String type : List.of("sms", "", "charge")) {
+        broker.deliverWith("a" + type, each -> each.setLosses(1).getMessageBuilder().setType(type));
+      }
+
+      broker.client().consume("mails", 1, new JobRouter(Payloads.jobType(Charge.class), _ -> {}));
+
+      SubscriberTest.until(() -> broker.nacks().size() == 3);
+      assertThat(broker.nacks())
+          .map(each -> each.getVerdictCase() + " " + each.getDecline().getUnknownType())
+          .containsExactly("DECLINE true", "DECLINE false", "PERMANENT false");
+      assertThat(broker.nacks().getLast().getError()).contains("its worker was lost");
     }
   }
 

@@ -177,7 +177,7 @@ final class ProducerTest {
             asked.incrementAndGet() < 4
                 ? failed(
                     request,
-                    failure(Status.Code.RESOURCE_EXHAUSTED, "LIMIT_REACHED").setRetryAfterMs(1))
+                    failure(Status.Code.RESOURCE_EXHAUSTED, "A_NEWER_REASON").setRetryAfterMs(1))
                 : StreamingBroker.accepted(request);
     try (Producer producer = client.producer(ProducerOptions.DEFAULT)) {
       assertThat(producer.publish(Message.of("q", "m")).id()).isEqualTo("id-of-m");

@@ -4,6 +4,7 @@ import com.google.protobuf.Any;
 import com.google.protobuf.ByteString;
 import com.google.rpc.ErrorInfo;
 import dev.vez.client.internal.connection.ResponseHeaders;
+import dev.vez.client.internal.worker.Now;
 import dev.vez.protos.vez.v1.CloseBatchRequest;
 import dev.vez.protos.vez.v1.CloseBatchResponse;
 import dev.vez.protos.vez.v1.Delivery;
@@ -13,6 +14,7 @@ import dev.vez.protos.vez.v1.FindGroupsRequest;
 import dev.vez.protos.vez.v1.FindGroupsResponse;
 import dev.vez.protos.vez.v1.Message;
 import dev.vez.protos.vez.v1.Nack;
+import dev.vez.protos.vez.v1.NackResult;
 import dev.vez.protos.vez.v1.PublishRequest;
 import dev.vez.protos.vez.v1.PublishResponse;
 import dev.vez.protos.vez.v1.PublishResult;
@@ -26,6 +28,7 @@ import dev.vez.protos.vez.v1.SubscribeResponse;
 import dev.vez.protos.vez.v1.VezServiceGrpc;
 import io.grpc.ForwardingServerCall;
 import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
 import io.grpc.Server;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
@@ -46,6 +49,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.ConcurrentHashMap;
@@ -53,6 +57,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -62,6 +67,12 @@ final class StreamingBroker extends VezServiceGrpc.VezServiceImplBase implements
 
   /** Nothing listens here, and unlike a port that was free a moment ago, no test can get it. */
   static final int CLOSED_PORT = 1;
+
+  private static final long LEASE_MILLIS = 3_600_000;
+
+  /** The client must not know these reasons. */
+  private static final Set<String> RETRYABLE =
+      Set.of("NOT_LEADER", "DRAINING", "WRONG_GROUP", "LIMIT_REACHED", "A_NEWER_REASON");
 
   /** All received batches that did not break their stream, in order. */
   final BlockingQueue<PublishRequest> batches = new LinkedBlockingQueue<>();
@@ -90,24 +101,21 @@ final class StreamingBroker extends VezServiceGrpc.VezServiceImplBase implements
   /** Number of subscriptions that ended in the way that returns their messages at once. */
   final AtomicInteger halfClosed = new AtomicInteger();
 
-  /** Status with which settlements are answered. */
-  volatile SettleStatus status = SettleStatus.SETTLE_STATUS_SETTLED;
-
   /** If set, subscriptions end with this error instead of opening. */
   volatile @Nullable StatusRuntimeException refusal;
 
   volatile boolean isAnsweringSettlements = true;
 
-  volatile boolean rejectsPauses;
-
-  /** Number of further requests with acks that fail with OUTCOME_UNKNOWN. */
-  final AtomicInteger failingAcks = new AtomicInteger();
-
   /** Time limit of jobs; 0 for none. */
   volatile long timeoutMillis;
 
-  /** Duration of leases. */
-  volatile long leaseMillis = 30_000;
+  /** Whether acks with messages fail, as if their queue were missing. */
+  volatile boolean rejectsMessages;
+
+  /** How far the clock of consumers is ahead, in microseconds. */
+  final AtomicLong clockOffset = new AtomicLong();
+
+  volatile String heartbeatFile = "";
 
   /** All requests of subscriptions, in order. */
   final List<SubscribeRequest> requests = new CopyOnWriteArrayList<>();
@@ -147,9 +155,16 @@ final class StreamingBroker extends VezServiceGrpc.VezServiceImplBase implements
 
   /** Returns a client that is closed with this broker. */
   VezClient client(ClientOptions options) {
-    VezClient client = new VezClient(InProcessChannelBuilder.forName(name).build(), options);
+    VezClient client =
+        new VezClient(
+            InProcessChannelBuilder.forName(name).build(), options, this::now, heartbeatFile);
     clients.add(client);
     return client;
+  }
+
+  private Now now() {
+    Now real = Now.read();
+    return new Now(real.micros() + clockOffset.get(), real.wallMillis());
   }
 
   @Override
@@ -158,13 +173,13 @@ final class StreamingBroker extends VezServiceGrpc.VezServiceImplBase implements
     server.shutdownNow();
   }
 
-  /** Sends the headers as soon as a publishing stream is open, like a real broker. */
+  /** Sends the headers as soon as a stream is open, like a real broker. */
   private final class EarlyHeaders implements ServerInterceptor {
 
     @Override
     public <Q, A> ServerCall.Listener<Q> interceptCall(
         ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
-      if (!call.getMethodDescriptor().equals(VezServiceGrpc.getPublishMethod())) {
+      if (call.getMethodDescriptor().getType() == MethodDescriptor.MethodType.UNARY) {
         return next.startCall(call, headers);
       }
       try {
@@ -204,7 +219,10 @@ final class StreamingBroker extends VezServiceGrpc.VezServiceImplBase implements
   }
 
   static Failure.Builder failure(Status.Code code, String reason) {
-    return Failure.newBuilder().setCode(code.value()).setReason(reason);
+    return Failure.newBuilder()
+        .setCode(code.value())
+        .setReason(reason)
+        .setRetryable(RETRYABLE.contains(reason));
   }
 
   static PublishResponse failed(PublishRequest request, Failure.Builder failure) {
@@ -278,8 +296,11 @@ final class StreamingBroker extends VezServiceGrpc.VezServiceImplBase implements
   // Subscribe
 
   /** Delivers messages as far as the client has granted credit. */
-  void deliver(String... bodies) {
-    deliver(false, bodies);
+  synchronized void deliver(String... bodies) {
+    for (String body : bodies) {
+      deliveries.add(delivery(body).build());
+    }
+    send();
   }
 
   /** Delivers a message with further fields. */
@@ -299,30 +320,11 @@ final class StreamingBroker extends VezServiceGrpc.VezServiceImplBase implements
     Objects.requireNonNull(subscriber).onNext(response.build());
   }
 
-  /** Delivers messages of a queue that is fair by worker time. */
-  void deliverTimed(String... bodies) {
-    deliver(true, bodies);
-  }
-
-  private synchronized void deliver(boolean isTimed, String... bodies) {
-    for (String body : bodies) {
-      deliveries.add(delivery(body).setTimed(isTimed).build());
-    }
-    send();
-  }
-
-  /** Delivers a message whose lease has expired. Its new lease is {@code lease-of-again-BODY}. */
-  synchronized void deliverAgain(String body) {
-    ByteString lease = ByteString.copyFromUtf8("lease-of-again-" + body);
-    deliveries.add(delivery(body).setLeaseId(lease).build());
-    send();
-  }
-
   private Delivery.Builder delivery(String body) {
     return Delivery.newBuilder()
         .setLeaseId(ByteString.copyFromUtf8("lease-of-" + body))
-        .setLeaseMs(leaseMillis)
-        .setVisibilityTimeoutMs(leaseMillis)
+        .setLeaseMs(LEASE_MILLIS)
+        .setVisibilityTimeoutMs(LEASE_MILLIS)
         .setTimeoutMs(timeoutMillis)
         .setMessage(
             Message.newBuilder().setId("id-of-" + body).setPayload(ByteString.copyFromUtf8(body)));
@@ -359,7 +361,7 @@ final class StreamingBroker extends VezServiceGrpc.VezServiceImplBase implements
       sent++;
       response.addDeliveries(
           deliveries.remove().toBuilder()
-              .setClientDeadlineMs(System.currentTimeMillis() + leaseMillis));
+              .setClientDeadlineMs(System.currentTimeMillis() + LEASE_MILLIS));
     }
     if (response.getDeliveriesCount() > 0) {
       current.onNext(response.build());
@@ -437,9 +439,6 @@ final class StreamingBroker extends VezServiceGrpc.VezServiceImplBase implements
   private SettleResponse answer(SettleRequest request) {
     SettleResponse.Builder response =
         SettleResponse.newBuilder().setSequence(request.getSequence());
-    if (request.getAcksCount() > 0 && failingAcks.getAndDecrement() > 0) {
-      return response.setFailure(failure(Status.Code.UNAVAILABLE, "OUTCOME_UNKNOWN")).build();
-    }
     int count =
         request.getAcksCount()
             + request.getNacksCount()
@@ -447,19 +446,18 @@ final class StreamingBroker extends VezServiceGrpc.VezServiceImplBase implements
             + request.getDoneCount()
             + request.getReleasesCount();
     for (int i = 0; i < count; i++) {
-      int nack = i - request.getAcksCount();
-      if (rejectsPauses
-          && nack >= 0
-          && nack < request.getNacksCount()
-          && request.getNacks(nack).hasPause()) {
-        response
-            .addResults(SettleStatus.SETTLE_STATUS_FAILED)
-            .addFailuresBuilder()
-            .setIndex(i)
-            .setFailure(Failure.newBuilder().setCode(Status.Code.INVALID_ARGUMENT.value()));
-      } else {
-        response.addResults(status);
-      }
+      response.addResults(SettleStatus.SETTLE_STATUS_SETTLED);
+    }
+    for (Nack nack : request.getNacksList()) {
+      response.addNackResults(
+          switch (nack.getVerdictCase()) {
+            case PERMANENT -> NackResult.NACK_RESULT_DEAD;
+            case SNOOZE, DECLINE -> NackResult.NACK_RESULT_POSTPONED;
+            default -> NackResult.NACK_RESULT_RETRYING;
+          });
+    }
+    if (rejectsMessages && request.getDoneCount() > 0) {
+      response.setFailure(failure(Status.Code.NOT_FOUND, "QUEUE_NOT_FOUND").setMessage("no queue"));
     }
     return response.build();
   }
@@ -496,7 +494,12 @@ final class StreamingBroker extends VezServiceGrpc.VezServiceImplBase implements
     return StatusProto.toStatusRuntimeException(
         com.google.rpc.Status.newBuilder()
             .setCode(code.value())
-            .addDetails(Any.pack(ErrorInfo.newBuilder().setReason(reason).build()))
+            .addDetails(
+                Any.pack(
+                    ErrorInfo.newBuilder()
+                        .setReason(reason)
+                        .putMetadata("retryable", "" + RETRYABLE.contains(reason))
+                        .build()))
             .build());
   }
 }

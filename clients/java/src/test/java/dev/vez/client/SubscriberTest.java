@@ -2,9 +2,6 @@ package dev.vez.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.google.protobuf.ByteString;
-import dev.vez.protos.vez.v1.Done;
-import dev.vez.protos.vez.v1.SubscribeRequest;
 import dev.vez.protos.vez.v1.WorkerInfo;
 import io.grpc.Status;
 import java.time.Duration;
@@ -13,7 +10,6 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
@@ -24,6 +20,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+/** The shell of the worker. Its rules are in the scenarios of {@code WorkerScenariosTest}. */
 @Timeout(60)
 final class SubscriberTest {
 
@@ -61,26 +58,6 @@ final class SubscriberTest {
     assertThat(worker.getClient()).startsWith("vez-java/");
   }
 
-  /** The time that a message waits in the client is not part of it. */
-  @Test
-  void shouldReportWorkingTimesToQueuesThatAreFairByTime() throws Exception {
-    long start = System.nanoTime();
-    try (Consumer consumer =
-        client.consume(
-            "orders",
-            ConsumeOptions.DEFAULT.withPrefetch(4),
-            job -> LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(30)))) {
-      broker.deliverTimed(bodies(0, 4));
-      until(() -> broker.done().size() == 4);
-      assertThat(consumer.ended().toCompletableFuture()).isNotDone();
-    }
-    long total = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - start);
-    assertThat(broker.acked()).isEmpty();
-    assertThat(broker.done()).allSatisfy(done -> assertThat(done.getWorkedMs()).isPositive());
-    // Each message is reported on its own, although three of them waited for the others.
-    assertThat(broker.done().stream().mapToLong(Done::getWorkedMs).sum()).isLessThan(total + 5);
-  }
-
   /** Failed attempts take worker time and use limits, too. */
   @Test
   void shouldReportTheWorkOfFailedAttempts() {
@@ -92,7 +69,7 @@ final class SubscriberTest {
               job.used("llm:tokens", 0);
               throw new IllegalStateException("rejected");
             })) {
-      broker.deliverTimed("a");
+      broker.deliverWith("a", each -> each.setTimed(true));
       until(() -> broker.nacks().size() == 1);
     }
     assertThat(broker.nacks().getFirst().getWorkedMs()).isPositive();
@@ -108,7 +85,7 @@ final class SubscriberTest {
     assertThat(broker.done().getFirst().getUsedMap()).isEqualTo(Map.of("llm:tokens", 950L));
   }
 
-  /** If the process crashes in a handler, only this message counts as a failed attempt. */
+  /** If the process crashes in a handler, only this message counts a loss. */
   @Test
   void shouldReportTheMessageThatAHandlerStartsAndSettleEarlierOnes() {
     try (Consumer _ =
@@ -129,22 +106,6 @@ final class SubscriberTest {
     assertThat(broker.started).doesNotHaveDuplicates().hasSize(4);
   }
 
-  /** The report of an earlier stream would hide a message that crashes the process now. */
-  @Test
-  void shouldReportTheFirstStartsOfEachStreamHoweverFastTheHandlersAre() {
-    int fast = 300;
-    try (Consumer _ = client.consume("orders", ConsumeOptions.DEFAULT, this::note)) {
-      broker.deliver(bodies(0, fast));
-      until(() -> broker.acked().size() == fast);
-      broker.endSubscription(Status.UNAVAILABLE.asRuntimeException());
-      until(broker::isSubscribed);
-
-      broker.deliver("next");
-      until(() -> broker.acked().size() == fast + 1);
-    }
-    assertThat(broker.started).last().isEqualTo(ByteString.copyFromUtf8("lease-of-next"));
-  }
-
   @Test
   void shouldHoldNoMoreThanItsPrefetch() throws Exception {
     CountDownLatch released = new CountDownLatch(1);
@@ -158,32 +119,6 @@ final class SubscriberTest {
       assertThat(broker.creditGranted()).isEqualTo(10);
       released.countDown();
       until(() -> broker.acked().size() == 100);
-    }
-  }
-
-  @ParameterizedTest
-  @ValueSource(ints = {1, 4})
-  void shouldLeaveToTheBrokerWhatSlowHandlersCannotBeginWith(int handlers) throws Exception {
-    Semaphore finished = new Semaphore(0);
-    try (Consumer _ =
-        client.consume(
-            "orders",
-            ConsumeOptions.DEFAULT.withConcurrency(handlers),
-            job -> {
-              note(job);
-              finished.acquire();
-            })) {
-      broker.deliver(bodies(0, 100));
-      until(() -> handled.size() == handlers);
-      assertThat(broker.creditGranted()).isEqualTo(handlers);
-
-      // Leaves the acks unanswered.
-      broker.isAnsweringSettlements = false;
-      finished.release();
-      until(() -> handled.size() == handlers + 1);
-      assertThat(broker.creditGranted()).isEqualTo(handlers + 1);
-      broker.isAnsweringSettlements = true;
-      finished.release(1_000);
     }
   }
 
@@ -223,127 +158,6 @@ final class SubscriberTest {
   }
 
   @Test
-  void shouldNackWithWhatAHandlerThrows() {
-    try (Consumer _ =
-        client.consume(
-            "orders",
-            ConsumeOptions.DEFAULT,
-            job -> {
-              throw new IllegalStateException("out of stock");
-            })) {
-      broker.deliver("a");
-      until(() -> !broker.nacks().isEmpty());
-    }
-    assertThat(broker.acked()).isEmpty();
-    assertThat(broker.nacks().getFirst().getError()).contains("out of stock");
-  }
-
-  /** What waits behind a long job must not wait for its end: the broker gives it to others. */
-  @Test
-  void shouldExtendLeasesWhileHandlersRunAndDropMessagesThatWaitTooLong() throws Exception {
-    broker.leaseMillis = 1_000;
-    CountDownLatch released = new CountDownLatch(1);
-    try (Consumer _ =
-        client.consume("orders", ConsumeOptions.DEFAULT.withPrefetch(2), noteUntil(released))) {
-      broker.deliver("running", "waiting");
-      // This takes longer than a lease.
-      until(() -> extensionsOf("running") >= 3);
-      assertThat(extensionsOf("waiting")).isZero();
-      assertThat(broker.acked()).isEmpty();
-      released.countDown();
-      until(() -> broker.acked().contains("running"));
-      broker.deliverAgain("waiting");
-      until(() -> broker.acked().size() == 2);
-    }
-    assertThat(handled).containsExactly("running", "waiting");
-    assertThat(broker.acked()).containsExactly("running", "again-waiting");
-    assertThat(broker.settled.getFirst().getExtends(0).getDurationMs()).isEqualTo(1_000);
-  }
-
-  /** Otherwise, a proxy that resets connections would cause jobs to run again and again. */
-  @Test
-  void shouldKeepRunningJobsOverSeveralBrokenConnections() throws Exception {
-    CountDownLatch released = new CountDownLatch(1);
-    try (Consumer _ = client.consume("orders", ConsumeOptions.DEFAULT, noteUntil(released))) {
-      broker.deliver("a");
-      until(() -> handled.size() == 1);
-      for (int i = 0; i < 3; i++) {
-        broker.requests.clear();
-        broker.endSubscription(Status.UNAVAILABLE.asRuntimeException());
-        until(() -> broker.requests.size() >= 2);
-        // The broker must not deliver anything before it knows what is running.
-        assertThat(broker.requests.get(0).hasOpen()).isTrue();
-        assertThat(broker.requests.get(0).getCredit()).isZero();
-        SubscribeRequest next = broker.requests.get(1);
-        assertThat(next.getSettle().getExtends(0).getDurationMs()).isEqualTo(30_000);
-        assertThat(next.getStarted()).isEqualTo(ByteString.copyFromUtf8("lease-of-a"));
-      }
-      released.countDown();
-      until(() -> broker.acked().size() == 1);
-    }
-    assertThat(handled).containsExactly("a");
-  }
-
-  @Test
-  void shouldContinueUnderTheNewLeaseIfARunningJobIsDeliveredAgain() throws Exception {
-    CountDownLatch released = new CountDownLatch(1);
-    try (Consumer _ =
-        client.consume("orders", ConsumeOptions.DEFAULT.withConcurrency(2), noteUntil(released))) {
-      broker.deliver("a");
-      until(() -> handled.size() == 1);
-      broker.deliverAgain("a");
-      until(() -> broker.started.contains(ByteString.copyFromUtf8("lease-of-again-a")));
-      released.countDown();
-      until(() -> broker.acked().size() == 1);
-    }
-    assertThat(handled).containsExactly("a");
-    assertThat(broker.acked()).containsExactly("again-a");
-  }
-
-  /** The first delivery was delayed, so its lease has not expired by the client's clock. */
-  @Test
-  void shouldRunAJobOnceThatIsDeliveredAgainWhileItWaitsForAHandler() {
-    CountDownLatch released = new CountDownLatch(1);
-    ConsumeOptions options = ConsumeOptions.DEFAULT.withConcurrency(2).withPrefetch(10);
-    try (Consumer _ = client.consume("orders", options, noteUntil(released))) {
-      broker.deliver("a", "b", "c");
-      broker.deliverAgain("c");
-      until(() -> handled.size() == 2);
-      // The client reports this one as started at once, so all earlier ones have arrived by then.
-      broker.deliverAgain("a");
-      until(() -> broker.started.contains(ByteString.copyFromUtf8("lease-of-again-a")));
-      broker.deliver("d");
-      released.countDown();
-      until(() -> broker.acked().contains("d"));
-    }
-    assertThat(handled).containsExactlyInAnyOrder("a", "b", "c", "d");
-    assertThat(broker.acked()).containsExactlyInAnyOrder("again-a", "b", "again-c", "d");
-  }
-
-  @Test
-  void shouldRunAJobAgainThatHasFailed() {
-    broker.isAnsweringSettlements = false;
-    try (Consumer _ =
-        client.consume(
-            "orders",
-            ConsumeOptions.DEFAULT,
-            job -> {
-              note(job);
-              if (handled.size() == 1) {
-                throw new IllegalStateException("out of stock");
-              }
-            })) {
-      broker.deliver("a");
-      until(() -> broker.nacks().size() == 1);
-      broker.deliverAgain("a");
-      until(() -> broker.acked().size() == 1);
-      broker.isAnsweringSettlements = true;
-      broker.answerSettlements();
-    }
-    assertThat(handled).containsExactly("a", "a");
-  }
-
-  @Test
   void shouldEndAfterItsLimitWithoutAskingForMore() throws Exception {
     broker.deliver(bodies(0, 100));
     Consumer consumer =
@@ -368,6 +182,20 @@ final class SubscriberTest {
   }
 
   @Test
+  void shouldNotCountASkippedMessageAsAJob() {
+    broker.isAnsweringSettlements = false;
+    try (Consumer _ = client.consume("orders", ConsumeOptions.DEFAULT.withMaxJobs(1), this::note)) {
+      broker.deliverWith("late", each -> each.setLeaseMs(1));
+      until(() -> !broker.started.isEmpty());
+      broker.stop("late");
+      broker.deliver("valid");
+      until(() -> !broker.acked().isEmpty());
+      broker.answerSettlements();
+    }
+    assertThat(handled).containsExactly("valid");
+  }
+
+  @Test
   void shouldOpenTheStreamAgainAndSettleWhatIsWithHandlers() throws Exception {
     CountDownLatch released = new CountDownLatch(1);
     try (Consumer _ =
@@ -386,19 +214,6 @@ final class SubscriberTest {
   }
 
   @Test
-  void shouldSettleAgainWhatWasNotAnswered() {
-    broker.isAnsweringSettlements = false;
-    try (Consumer _ = client.consume("orders", ConsumeOptions.DEFAULT, this::note)) {
-      broker.deliver("a");
-      until(() -> broker.acked().size() == 1);
-      broker.isAnsweringSettlements = true;
-      broker.endSubscription(Status.UNAVAILABLE.asRuntimeException());
-      until(() -> broker.acked().size() == 2);
-    }
-    assertThat(broker.acked()).containsExactly("a", "a");
-  }
-
-  @Test
   void shouldFinishWhatRunsWhenItIsClosed() throws Exception {
     CountDownLatch begun = new CountDownLatch(1);
     CountDownLatch released = new CountDownLatch(1);
@@ -414,7 +229,7 @@ final class SubscriberTest {
     broker.deliver("a", "b");
     begun.await();
     Thread closer = Thread.ofPlatform().start(consumer::close);
-    until(() -> closer.getState() == Thread.State.TIMED_WAITING);
+    until(() -> closer.getState() == Thread.State.WAITING);
     released.countDown();
     closer.join();
 
@@ -422,39 +237,6 @@ final class SubscriberTest {
     assertThat(broker.acked()).containsExactly("a");
     assertThat(consumer.ended().toCompletableFuture()).isCompleted();
     consumer.close();
-  }
-
-  @Test
-  void shouldReleasePrefetchedMessagesWhileItsLastJobRuns() throws Exception {
-    CountDownLatch released = new CountDownLatch(1);
-    ConsumeOptions options =
-        ConsumeOptions.DEFAULT.withPrefetch(3).withShutdownTimeout(Duration.ofHours(1));
-    Consumer consumer = client.consume("orders", options, noteUntil(released));
-    broker.deliver("running", "early");
-    until(() -> handled.size() == 1);
-    Thread closer = Thread.ofPlatform().start(consumer::close);
-    try {
-      until(() -> broker.released().size() == 1);
-      broker.deliver("late");
-      until(() -> broker.released().size() == 2);
-    } finally {
-      released.countDown();
-    }
-    closer.join();
-
-    assertThat(broker.released()).containsExactly("early", "late");
-    assertThat(handled).containsExactly("running");
-  }
-
-  @Test
-  void shouldRepeatAnAckThatFailsWhileItIsClosing() {
-    broker.failingAcks.set(2);
-    Consumer _ = client.consume("orders", 1, _ -> client.close());
-    broker.deliver("a");
-
-    client.run();
-
-    assertThat(broker.acked()).containsExactly("a", "a", "a");
   }
 
   @Test
@@ -467,22 +249,6 @@ final class SubscriberTest {
 
     consumer.ended().toCompletableFuture().get(30, TimeUnit.SECONDS);
     assertThat(broker.acked()).containsExactly("a");
-  }
-
-  @Test
-  void shouldAckTheLastMessageOverANewConnectionIfItIsClosedMeanwhile() throws Exception {
-    CountDownLatch released = new CountDownLatch(1);
-    Consumer consumer = client.consume("orders", ConsumeOptions.DEFAULT, job -> released.await());
-    broker.deliver("a");
-    until(() -> !broker.started.isEmpty());
-    Thread closer = Thread.ofPlatform().start(consumer::close);
-    until(() -> closer.getState() == Thread.State.TIMED_WAITING);
-    broker.endSubscription(Status.UNAVAILABLE.asRuntimeException());
-    released.countDown();
-    closer.join();
-
-    assertThat(broker.acked()).containsExactly("a");
-    assertThat(consumer.ended().toCompletableFuture()).isCompleted();
   }
 
   @Test
@@ -522,13 +288,6 @@ final class SubscriberTest {
 
   private void note(Job job) {
     handled.add(job.text());
-  }
-
-  private long extensionsOf(String body) {
-    return broker.settled.stream()
-        .flatMap(request -> request.getExtendsList().stream())
-        .filter(extend -> extend.getLeaseId().toStringUtf8().equals("lease-of-" + body))
-        .count();
   }
 
   private static String[] bodies(int from, int to) {

@@ -4,9 +4,10 @@ import static dev.vez.client.SubscriberTest.until;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.vez.protos.vez.v1.Nack;
-import dev.vez.protos.vez.v1.SettleStatus;
 import io.grpc.Status;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Iterator;
 import java.util.List;
@@ -16,6 +17,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
 
 /** What a worker does and logs when a handler, its queue or a settlement goes wrong. */
 @Timeout(60)
@@ -65,18 +67,18 @@ final class WorkerFaultsTest {
   void shouldSendHugeErrorsInRequestsThatAnyBrokerAccepts() {
     String error = "\u20ac".repeat(100_000);
     subscribe(
-        ConsumeOptions.DEFAULT.withPrefetch(100),
+        ConsumeOptions.DEFAULT.withPrefetch(30),
         _ -> {
           throw new Permanent(error);
         });
     broker.isAnsweringSettlements = false;
-    broker.deliver(IntStream.range(0, 100).mapToObj(i -> "m" + i).toArray(String[]::new));
-    until(() -> broker.nacks().size() == 100);
+    broker.deliver(IntStream.range(0, 30).mapToObj(i -> "m" + i).toArray(String[]::new));
+    until(() -> broker.nacks().size() == 30);
 
     broker.isAnsweringSettlements = true;
     broker.endSubscription(Status.UNAVAILABLE.asRuntimeException()); // All are sent again at once.
 
-    until(() -> broker.nacks().size() == 200);
+    until(() -> broker.nacks().size() == 60);
     assertThat(broker.requests).allMatch(request -> request.getSerializedSize() < 64 << 10);
   }
 
@@ -116,6 +118,7 @@ final class WorkerFaultsTest {
     broker.deliver("a", "b", "c", "d");
 
     until(() -> broker.nacks().size() == 4);
+    client.close();
     assertThat(broker.nacks().get(0).hasRetryAfter()).isTrue();
     assertThat(broker.nacks().get(0).getRetryAfter().getDelayMs()).isZero();
     assertThat(broker.nacks().get(1).getSnooze().getDelayMs())
@@ -125,24 +128,10 @@ final class WorkerFaultsTest {
     assertThat(broker.nacks().get(2).getError()).isEqualTo("bad request");
     assertThat(broker.nacks().get(3).getPause().getDurationMs()).isEqualTo(2_000);
     assertThat(broker.nacks().get(3).getPause().getLimit()).isEqualTo("api");
-    assertThat(warnings.containing("the handler failed"))
+    assertThat(warnings.containing("the job failed"))
         .satisfiesExactly(
             line -> assertThat(line).contains("id-of-a"),
             line -> assertThat(line).contains("id-of-c", "bad request"));
-  }
-
-  @Test
-  void shouldFailTheAttemptWithoutAVerdictThatTheBrokerRejects() {
-    broker.rejectsPauses = true;
-    subscribe(
-        ConsumeOptions.DEFAULT,
-        _ -> {
-          throw new Pause(Duration.ofSeconds(1), "unknown");
-        });
-    broker.deliver("a");
-
-    until(() -> broker.nacks().size() == 2 && !warnings.containing("is invalid").isEmpty());
-    assertThat(broker.nacks()).extracting(Nack::hasPause).containsExactly(true, false);
   }
 
   @Test
@@ -154,24 +143,8 @@ final class WorkerFaultsTest {
     broker.deliver("a");
 
     until(() -> broker.acked().size() == 1);
+    client.close();
     assertThat(warnings.containing("does not exist")).hasSize(1);
-  }
-
-  @Test
-  void shouldEndNormallyIfItsQueueIsDeletedWhileItIsClosing() throws Exception {
-    CountDownLatch released = new CountDownLatch(1);
-    Consumer consumer = subscribe(ConsumeOptions.DEFAULT, _ -> released.await());
-    broker.deliver("a");
-    until(() -> !broker.started.isEmpty());
-    Thread closer = Thread.ofPlatform().start(consumer::close);
-    until(() -> closer.getState() == Thread.State.TIMED_WAITING);
-
-    broker.endSubscription(StreamingBroker.status(Status.Code.NOT_FOUND, "QUEUE_NOT_FOUND"));
-    until(() -> !warnings.containing("Queue orders").isEmpty());
-    released.countDown();
-
-    closer.join();
-    assertThat(consumer.ended().toCompletableFuture()).isCompleted();
   }
 
   @Test
@@ -185,33 +158,51 @@ final class WorkerFaultsTest {
         .asString()
         .contains("revoked");
     assertThatThrownBy(client::run).isInstanceOf(VezException.class).hasMessage("revoked");
+    assertThatThrownBy(client::health).hasMessage("revoked");
+
+    broker.refusal = null;
+    subscribe(ConsumeOptions.DEFAULT, _ -> {});
+    client.health();
   }
 
   @Test
-  void shouldLogAnOutageAndEndWithItsClientDuringIt() {
+  void shouldStayHealthyDuringAnOutageAndEndWithItsClient(@TempDir Path folder) throws Exception {
+    Path heartbeat = folder.resolve("heartbeat");
+    broker.heartbeatFile = heartbeat.toString();
     broker.refusal = Status.UNAVAILABLE.asRuntimeException();
-    Consumer consumer = subscribe(ConsumeOptions.DEFAULT, _ -> {});
-    until(() -> !warnings.containing("cannot receive messages").isEmpty());
+    VezClient beating = broker.client();
+    Consumer consumer = beating.consume("orders", 1, _ -> {});
+    Files.delete(heartbeat);
+    until(() -> Files.exists(heartbeat));
+    beating.health();
 
-    client.close();
+    beating.close();
 
     assertThat(consumer.ended().toCompletableFuture()).isCompleted();
-    assertThatThrownBy(() -> subscribe(ConsumeOptions.DEFAULT, _ -> {}))
+    assertThatThrownBy(() -> beating.consume("orders", 1, _ -> {}))
         .hasMessage("The client is closed");
+    broker.heartbeatFile = folder.resolve("missing/heartbeat").toString();
+    assertThatThrownBy(() -> broker.client().consume("orders", 1, _ -> {}))
+        .hasMessageContaining("VEZ_HEARTBEAT_FILE");
   }
 
   @Test
-  void shouldNotMistakeARepeatedAckForALostLease() {
-    broker.isAnsweringSettlements = false;
-    Consumer consumer = subscribe(ConsumeOptions.DEFAULT.withMaxJobs(1), _ -> {});
+  void shouldStoreTheCausesOfAnError() {
+    IOException root = new IOException("refused");
+    Exception fetch = new Exception("x".repeat(5_000), root);
+    root.initCause(fetch);
+    root.addSuppressed(new IOException("also"));
+    subscribe(
+        ConsumeOptions.DEFAULT,
+        _ -> {
+          throw new RetryAfter(Duration.ofSeconds(1), fetch);
+        });
     broker.deliver("a");
-    until(() -> broker.acked().size() == 1);
-    broker.status = SettleStatus.SETTLE_STATUS_NOT_FOUND;
-    broker.isAnsweringSettlements = true;
-    broker.endSubscription(Status.UNAVAILABLE.asRuntimeException());
 
-    assertThat(consumer.ended()).succeedsWithin(Duration.ofSeconds(30));
-    assertThat(warnings.containing("lost the lease")).isEmpty();
+    until(() -> broker.nacks().size() == 1);
+    assertThat(broker.nacks().getFirst().getError())
+        .startsWith("retry after PT1S; caused by java.lang.Exception: xxx")
+        .endsWith("; caused by java.io.IOException: refused; caused by java.io.IOException: also");
   }
 
   private Consumer subscribe(ConsumeOptions options, JobHandler handler) {

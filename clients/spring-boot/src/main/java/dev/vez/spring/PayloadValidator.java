@@ -1,6 +1,6 @@
 package dev.vez.spring;
 
-import dev.vez.client.Permanent;
+import dev.vez.client.Decline;
 import jakarta.validation.ConstraintViolation;
 import jakarta.validation.Validator;
 import java.util.Arrays;
@@ -34,7 +34,7 @@ final class PayloadValidator {
             .sorted()
             .toList();
     if (!problems.isEmpty()) {
-      throw new Permanent("invalid payload: " + String.join(", ", problems));
+      throw new Decline("invalid payload: " + String.join(", ", problems));
     }
   }
 

@@ -6,6 +6,7 @@ import dev.vez.client.ClientOptions;
 import dev.vez.client.Instrumentation;
 import dev.vez.client.JsonCodec;
 import dev.vez.client.Middleware;
+import dev.vez.client.OutcomeHook;
 import dev.vez.client.TemporaryBroker;
 import dev.vez.client.TlsOptions;
 import dev.vez.client.VezClient;
@@ -86,6 +87,9 @@ public final class VezAutoConfiguration {
     Instrumentation all = Instrumentation.DEFAULT.withPublishCheck(Transactions.warningOnce());
     for (Middleware each : beans.getBeanProvider(Middleware.class).orderedStream().toList()) {
       all = all.withMiddleware(each);
+    }
+    for (OutcomeHook each : beans.getBeanProvider(OutcomeHook.class).orderedStream().toList()) {
+      all = all.withOutcomeHook(each);
     }
     for (VezHeaders each : beans.getBeanProvider(VezHeaders.class).orderedStream().toList()) {
       all = all.withHeaders(each);

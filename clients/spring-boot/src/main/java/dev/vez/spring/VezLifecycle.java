@@ -8,6 +8,7 @@ import io.micrometer.observation.ObservationRegistry;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -24,7 +25,8 @@ import org.springframework.context.SmartLifecycle;
 /**
  * Declares the queues and starts the listeners. If the broker is unreachable or rejects the API
  * key, the application starts anyway, and a background thread retries. At shutdown, running jobs
- * finish before any bean is destroyed.
+ * finish before any bean is destroyed. If too many handlers hang, the application exits, so that
+ * its supervisor restarts it.
  */
 final class VezLifecycle implements SmartLifecycle {
 
@@ -33,6 +35,16 @@ final class VezLifecycle implements SmartLifecycle {
 
   /** Before the web server, whose requests need the queues. */
   private static final int PHASE = DEFAULT_PHASE - 4_096;
+
+  /** Failures that, unlike an outage of the broker, last until the configuration changes. */
+  private static final Set<VezException.Code> REJECTIONS =
+      Set.of(
+          VezException.Code.UNAUTHENTICATED,
+          VezException.Code.PERMISSION_DENIED,
+          VezException.Code.INVALID_ARGUMENT);
+
+  /** Tests replace it. Spring's shutdown hook closes the context. */
+  volatile Runnable exit = () -> System.exit(1);
 
   private final VezClient client;
   private final VezProperties properties;
@@ -114,7 +126,7 @@ final class VezLifecycle implements SmartLifecycle {
 
   private void attempt(List<Subscription> subscriptions, CountDownLatch current) {
     try {
-      // The broker ends a consumer if it rejects its API key.
+      // A consumer ends if the broker rejects its API key, or if too many of its handlers hang.
       for (Consumer consumer : consumers.values()) {
         if (hasEnded(consumer)) {
           consumers.values().remove(consumer);
@@ -125,6 +137,11 @@ final class VezLifecycle implements SmartLifecycle {
       declare(subscriptions);
       listen(properties.listenersEnabled() ? subscriptions : List.of(), current);
     } catch (VezException e) {
+      if (e.reason().equals("HANDLERS_HUNG")) {
+        LOG.error("Exiting, because only a restart ends the handlers that hang");
+        exit.run();
+        return;
+      }
       VezException before = failure;
       failure = e;
       if (current.getCount() > 0 && (before == null || before.code() != e.code())) {
@@ -171,17 +188,16 @@ final class VezLifecycle implements SmartLifecycle {
     failure = null;
   }
 
-  /** Returns why the application cannot use Vez now. Waits at most 5 seconds for a connection. */
+  /** Returns why a restart may help the application. An outage of the broker is no such reason. */
   Optional<String> problem() {
     try {
-      await(client.connect());
-      consumers.values().stream()
-          .filter(VezLifecycle::hasEnded)
-          .forEach(each -> await(each.ended()));
+      client.health();
     } catch (VezException e) {
       return Optional.ofNullable(e.getMessage());
     }
-    return Optional.ofNullable(failure).map(VezException::getMessage);
+    return Optional.ofNullable(failure)
+        .filter(each -> REJECTIONS.contains(each.code()))
+        .map(VezException::getMessage);
   }
 
   @Override

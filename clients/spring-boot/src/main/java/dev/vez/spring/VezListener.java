@@ -19,8 +19,9 @@ import java.lang.annotation.Target;
  *
  * <p>The method may take a {@link dev.vez.client.Job} and a payload, in any order. A payload of a
  * type other than {@code byte[]} or {@code String} is decoded from JSON. With {@code @Valid} or
- * {@code @Validated}, a payload that violates a constraint becomes a dead letter. The application
- * fails to start if the method could not run a job, or could return before its work is done.
+ * {@code @Validated}, a payload that violates a constraint is {@linkplain dev.vez.client.Decline
+ * declined}, like one that cannot be decoded. The application fails to start if the method could
+ * not run a job, or could return before its work is done.
  */
 @Documented
 @Retention(RetentionPolicy.RUNTIME)

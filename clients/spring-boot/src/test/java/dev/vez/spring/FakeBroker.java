@@ -1,5 +1,8 @@
 package dev.vez.spring;
 
+import static dev.vez.protos.vez.v1.SettleStatus.SETTLE_STATUS_SETTLED;
+
+import com.google.protobuf.ByteString;
 import dev.vez.protos.vez.v1.DeclareRequest;
 import dev.vez.protos.vez.v1.DeclareSchedulesRequest;
 import dev.vez.protos.vez.v1.DeclareSchedulesResponse;
@@ -26,10 +29,11 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.util.Collections;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 
-/** A broker that records declarations, messages and subscriptions, and delivers nothing. */
+/** A broker that records declarations, messages and subscriptions, and delivers {@link #jobs}. */
 final class FakeBroker implements AutoCloseable {
 
   /** The tenant whose messages fail. */
@@ -45,6 +49,9 @@ final class FakeBroker implements AutoCloseable {
 
   /** The answer to declarations of schedules. */
   volatile Status ofSchedules = Status.OK;
+
+  /** Messages to deliver, with a timeout of a millisecond. Their settlements succeed. */
+  final BlockingQueue<String> jobs = new LinkedBlockingQueue<>();
 
   /** Whether declarations time out. */
   volatile boolean isDown;
@@ -157,6 +164,23 @@ final class FakeBroker implements AutoCloseable {
           if (request.hasOpen()) {
             opened.add(request.getOpen());
           }
+          SubscribeResponse.Builder response = SubscribeResponse.newBuilder();
+          if (request.hasSettle()) { // A client ignores surplus results.
+            response
+                .addSettledBuilder()
+                .addAllResults(Collections.nCopies(20, SETTLE_STATUS_SETTLED));
+          }
+          while (response.getDeliveriesCount() < request.getCredit() && !jobs.isEmpty()) {
+            String id = jobs.remove();
+            response
+                .addDeliveriesBuilder()
+                .setLeaseId(ByteString.copyFromUtf8(id))
+                .setLeaseMs(60_000)
+                .setTimeoutMs(1)
+                .getMessageBuilder()
+                .setId(id);
+          }
+          answers.onNext(response.build());
         }
 
         @Override

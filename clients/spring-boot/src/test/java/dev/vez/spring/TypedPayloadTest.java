@@ -4,13 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
+import dev.vez.client.Decline;
+import dev.vez.client.HandlerResult;
 import dev.vez.client.HandlerTester;
 import dev.vez.client.JobHandler;
 import dev.vez.client.JobType;
 import dev.vez.client.JsonCodec;
 import dev.vez.client.Message;
-import dev.vez.client.Outcome;
-import dev.vez.client.Permanent;
 import java.math.BigDecimal;
 import java.util.List;
 import java.util.stream.Stream;
@@ -44,7 +44,7 @@ final class TypedPayloadTest {
   @ParameterizedTest
   @MethodSource("testers")
   void shouldWriteDecimalsAsStringsAndAlsoReadNumbers(HandlerTester tester) {
-    Outcome outcome = tester.run(ECHO, Message.of(INVOICE));
+    HandlerResult outcome = tester.run(ECHO, Message.of(INVOICE));
 
     assertThat(outcome.job().text()).contains("\"19.90\"");
     assertThat(outcome.result()).isEqualTo(INVOICE);
@@ -54,13 +54,15 @@ final class TypedPayloadTest {
   @ParameterizedTest
   @MethodSource("testers")
   void shouldNameAnInvalidFieldWithoutItsValue(HandlerTester tester) {
-    assertThat(run(tester, "{'lines': [{'amount': 'secret'}]}").failure())
-        .isInstanceOf(Permanent.class)
+    assertThatThrownBy(() -> run(tester, "{'lines': [{'amount': 'secret'}]}"))
+        .cause()
+        .isInstanceOf(Decline.class)
         .hasMessageContaining("field lines")
         .hasMessageNotContaining("secret")
         .hasNoCause();
-    assertThat(run(tester, "{'lines': [{}]}").failure())
-        .isInstanceOf(Permanent.class)
+    assertThatThrownBy(() -> run(tester, "{'lines': [{}]}"))
+        .cause()
+        .isInstanceOf(Decline.class)
         .hasMessageContaining("amount is missing");
   }
 
@@ -72,7 +74,7 @@ final class TypedPayloadTest {
         .hasMessageContaining("lines is missing");
   }
 
-  private static Outcome run(HandlerTester tester, String json) {
+  private static HandlerResult run(HandlerTester tester, String json) {
     return tester.run(ECHO, Message.of("q", json.replace('\'', '"')).type("invoice"));
   }
 }

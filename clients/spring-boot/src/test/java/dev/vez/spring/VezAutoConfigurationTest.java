@@ -1,12 +1,14 @@
 package dev.vez.spring;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.vez.client.Decline;
+import dev.vez.client.HandlerResult;
 import dev.vez.client.HandlerTester;
 import dev.vez.client.Job;
 import dev.vez.client.JobType;
 import dev.vez.client.Message;
-import dev.vez.client.Outcome;
 import dev.vez.client.Permanent;
 import io.micrometer.observation.ObservationRegistry;
 import jakarta.validation.Valid;
@@ -93,7 +95,7 @@ final class VezAutoConfigurationTest {
               assertThat(run(listener, new Report(1)).result()).isEqualTo("acme");
               assertThat(run(listener, new Report(0)).isSuccess()).isFalse();
               assertThat(run(listener, new Report(-1)).verdict()).isInstanceOf(Permanent.class);
-              assertThat(run(listener, "no JSON").verdict()).isInstanceOf(Permanent.class);
+              assertThatThrownBy(() -> run(listener, "no JSON")).hasCauseInstanceOf(Decline.class);
             });
   }
 
@@ -127,8 +129,10 @@ final class VezAutoConfigurationTest {
               assertThat(all.queue()).isEqualTo("notifications");
               assertThat(run(all, new Mail("a@b.org")).result()).isEqualTo("a@b.org");
               assertThat(run(all, new Sms(1)).result()).isEqualTo("sms1");
-              assertThat(run(all, new Mail("secret")).verdict())
-                  .isInstanceOf(Permanent.class)
+              assertThatThrownBy(() -> run(all, new Report(1))).hasCauseInstanceOf(Decline.class);
+              assertThatThrownBy(() -> run(all, new Mail("secret")))
+                  .cause()
+                  .isInstanceOf(Decline.class)
                   .hasMessage("invalid payload: to violates @Email");
             });
   }
@@ -141,7 +145,7 @@ final class VezAutoConfigurationTest {
     return all.get(0);
   }
 
-  private static Outcome run(Subscription listener, Object payload) {
+  private static HandlerResult run(Subscription listener, Object payload) {
     return new HandlerTester()
         .run(
             listener.handler(ObservationRegistry.NOOP),
@@ -210,7 +214,7 @@ final class VezAutoConfigurationTest {
   }
 
   @Test
-  void shouldStartWithoutABrokerAndReportIt() {
+  void shouldStartWithoutABrokerAndStayHealthy() {
     runner
         .withInitializer(TestPropertyValues.of(Map.of("vez.limits[llm:tokens].rate", "5"))::applyTo)
         .withPropertyValues("vez.queues.send_Mail.timeout=60s")
@@ -223,8 +227,7 @@ final class VezAutoConfigurationTest {
               assertThat(properties.queues()).containsOnlyKeys("send_Mail");
               assertThat(properties.limits()).containsOnlyKeys("llm:tokens");
               var health = context.getBean(HealthIndicator.class).health();
-              assertThat(health.getStatus()).isEqualTo(Status.DOWN);
-              assertThat(health.getDetails().toString()).contains("127.0.0.1:1");
+              assertThat(health.getStatus()).isEqualTo(Status.UP);
             });
   }
 
@@ -254,7 +257,7 @@ final class VezAutoConfigurationTest {
           .run(
               context -> {
                 assertThat(context.getBean(HealthIndicator.class).health().getStatus())
-                    .isEqualTo(Status.DOWN);
+                    .isEqualTo(Status.UP);
 
                 broker.isDown = false;
 

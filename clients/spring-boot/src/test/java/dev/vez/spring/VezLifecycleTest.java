@@ -2,16 +2,23 @@ package dev.vez.spring;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.vez.client.Job;
 import dev.vez.client.Message;
+import dev.vez.client.Outcome;
+import dev.vez.client.OutcomeHook;
 import dev.vez.client.VezClient;
 import dev.vez.protos.vez.v1.NewMessage;
 import dev.vez.protos.vez.v1.SubscribeOpen;
 import io.grpc.Status;
 import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.springframework.boot.actuate.health.HealthIndicator;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.FilteredClassLoader;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
@@ -29,8 +36,42 @@ final class VezLifecycleTest {
           .withPropertyValues("vez.addr=" + broker.address());
 
   static final class Reports {
+    final CompletableFuture<Void> end = new CompletableFuture<>();
+
     @VezListener("reports")
-    void render() {}
+    void render(Job job) {
+      if (job.id().startsWith("hung")) {
+        end.join();
+      }
+    }
+  }
+
+  @Test
+  void shouldCallAnOutcomeHookBean() {
+    CompletableFuture<Outcome> outcome = new CompletableFuture<>();
+    broker.jobs.add("a");
+    runner
+        .withBean(OutcomeHook.class, () -> (job, each) -> outcome.complete(each))
+        .run(context -> assertThat(outcome.get().kind()).isEqualTo(Outcome.Kind.SUCCEEDED));
+  }
+
+  @Test
+  @Tag("extended")
+  void shouldBecomeUnhealthyAndExitIfTooManyHandlersHang() {
+    broker.jobs.addAll(List.of("hung-1", "hung-2", "hung-3", "hung-4"));
+    runner
+        .withPropertyValues("vez.listeners.reports.concurrency=4")
+        .run(
+            context -> {
+              CountDownLatch exited = new CountDownLatch(1);
+              context.getBean(VezLifecycle.class).exit = exited::countDown;
+
+              exited.await();
+
+              assertThat(context.getBean(HealthIndicator.class).health().toString())
+                  .contains("DOWN", "4 abandoned handlers");
+              context.getBean(Reports.class).end.complete(null);
+            });
   }
 
   @Test

@@ -25,6 +25,7 @@ final class ClientRules {
    */
   private static final Map<String, String> PART_OF =
       Map.of(
+          "Decline", "Verdict",
           "Pause", "Verdict",
           "Permanent", "Verdict",
           "RetryAfter", "Verdict",

@@ -34,9 +34,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Queue;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.BeforeEach;
@@ -81,7 +81,7 @@ class WorkerLeaseIT {
     createQueue(3);
     send(1);
     AtomicInteger runs = new AtomicInteger();
-    CountDownLatch finished = new CountDownLatch(1);
+    CompletableFuture<Void> finished = new CompletableFuture<>();
     JobHandler job = jobUntil(finished, runs);
     int port = LoopbackPorts.free();
     LinkProxy proxy = LinkProxy.open(port, broker.port());
@@ -98,10 +98,10 @@ class WorkerLeaseIT {
       Elapse.of(LEASE.multipliedBy(3));
       proxy = LinkProxy.open(port, broker.port());
       Conditions.await(() -> join(client.queueStats(queue)).getActiveConsumers() == 2);
-      finished.countDown();
+      finished.complete(null);
       awaitDone();
     } finally {
-      finished.countDown();
+      finished.complete(null);
       proxy.close();
     }
     assertThat(runs).hasValue(1);
@@ -116,7 +116,7 @@ class WorkerLeaseIT {
     createQueue(3);
     send(2);
     AtomicInteger runs = new AtomicInteger();
-    CountDownLatch finished = new CountDownLatch(1);
+    CompletableFuture<Void> finished = new CompletableFuture<>();
     JobHandler job = jobUntil(finished, runs);
     ConsumeOptions options = ConsumeOptions.DEFAULT.withConcurrency(2);
     try (Consumer _ = client.subscribe(queue, options, job);
@@ -124,10 +124,10 @@ class WorkerLeaseIT {
       Conditions.await(() -> runs.get() == 2);
       broker.process().pause(LEASE.multipliedBy(3));
       Elapse.of(LEASE);
-      finished.countDown();
+      finished.complete(null);
       awaitDone();
     } finally {
-      finished.countDown();
+      finished.complete(null);
     }
     assertThat(runs).hasValue(2);
   }
@@ -236,10 +236,11 @@ class WorkerLeaseIT {
   }
 
   /** Returns a job that counts how often it starts, and ends when {@code finished} is open. */
-  private static JobHandler jobUntil(CountDownLatch finished, AtomicInteger runs) {
+  /** The job continues after the stop signal, which it gets when its lease may have expired. */
+  private static JobHandler jobUntil(CompletableFuture<Void> finished, AtomicInteger runs) {
     return _ -> {
       runs.incrementAndGet();
-      finished.await();
+      finished.join();
     };
   }
 

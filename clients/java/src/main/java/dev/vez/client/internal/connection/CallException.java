@@ -12,17 +12,20 @@ public final class CallException extends RuntimeException {
 
   private final Status.Code code;
   private final String reason;
+  private final boolean isRetryable;
   private final @Nullable Duration retryAfter;
 
   CallException(
       Status.Code code,
       String text,
       String reason,
+      boolean isRetryable,
       Optional<Duration> retryAfter,
       @Nullable Throwable cause) {
     super(text, cause);
     this.code = code == Status.Code.OK ? Status.Code.UNKNOWN : code;
     this.reason = reason;
+    this.isRetryable = isRetryable;
     this.retryAfter = retryAfter.orElse(null);
   }
 
@@ -34,6 +37,11 @@ public final class CallException extends RuntimeException {
   /** The broker's reason; empty if it gave none. */
   public String reason() {
     return reason;
+  }
+
+  /** Whether the broker says that it has not executed the request, and that a retry may succeed. */
+  public boolean isRetryable() {
+    return isRetryable;
   }
 
   /** The broker's advice on when to retry. */

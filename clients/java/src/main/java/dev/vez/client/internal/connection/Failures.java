@@ -31,14 +31,6 @@ public final class Failures {
 
   private Failures() {}
 
-  /** Whether the request was certainly not executed and a retry may succeed. */
-  public static boolean isRetryable(String reason) {
-    return switch (reason) {
-      case NOT_LEADER, WRONG_GROUP, "DRAINING", "LIMIT_REACHED" -> true;
-      default -> false;
-    };
-  }
-
   /** Whether another node may accept a call that ended with these trailers. */
   static boolean requiresFailover(Metadata trailers) {
     return requiresFailover(of(Status.UNKNOWN, trailers).reason());
@@ -54,6 +46,7 @@ public final class Failures {
         Status.fromCodeValue(failure.getCode()).getCode(),
         failure.getMessage(),
         failure.getReason(),
+        failure.getRetryable(),
         failure.getRetryAfterMs() > 0
             ? Optional.of(Duration.ofMillis(failure.getRetryAfterMs()))
             : Optional.empty(),
@@ -65,13 +58,13 @@ public final class Failures {
     if (status.getCause() instanceof CallException thrownByListener) {
       return thrownByListener;
     }
-    String reason = "";
+    ErrorInfo info = ErrorInfo.getDefaultInstance();
     Optional<Duration> retryAfter = Optional.empty();
     try {
       com.google.rpc.Status details = trailers == null ? null : trailers.get(DETAILS);
       for (Any detail : details == null ? List.<Any>of() : details.getDetailsList()) {
         if (detail.is(ErrorInfo.class)) {
-          reason = detail.unpack(ErrorInfo.class).getReason();
+          info = detail.unpack(ErrorInfo.class);
         } else if (detail.is(RetryInfo.class)) {
           var delay = detail.unpack(RetryInfo.class).getRetryDelay();
           retryAfter =
@@ -95,7 +88,8 @@ public final class Failures {
     return new CallException(
         code,
         description == null ? status.getCode().name() : description,
-        reason,
+        info.getReason(),
+        info.getMetadataOrDefault("retryable", "").equals("true"),
         retryAfter,
         status.asRuntimeException(trailers));
   }
@@ -158,6 +152,11 @@ public final class Failures {
     return of(Status.Code.INTERNAL, text, "", null);
   }
 
+  /** Returns the failure of a worker that should be restarted. */
+  public static CallException aborted(String text, String reason) {
+    return of(Status.Code.ABORTED, text, reason, null);
+  }
+
   /** Returns the failure of a message that the broker cannot accept. */
   public static CallException invalid(String problem) {
     return of(Status.Code.INVALID_ARGUMENT, problem, "INVALID_ARGUMENT", null);
@@ -165,6 +164,6 @@ public final class Failures {
 
   private static CallException of(
       Status.Code code, String text, String reason, @Nullable Throwable cause) {
-    return new CallException(code, text, reason, Optional.empty(), cause);
+    return new CallException(code, text, reason, false, Optional.empty(), cause);
   }
 }

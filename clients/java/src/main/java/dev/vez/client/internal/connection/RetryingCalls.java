@@ -77,7 +77,8 @@ public final class RetryingCalls {
             channel, method, isIdempotent ? options : options.withWaitForReady(), request);
       } catch (StatusRuntimeException e) {
         CallException failure = Failures.of(e.getStatus(), e.getTrailers());
-        long pause = backoff.next();
+        long pause =
+            Math.max(backoff.next(), failure.retryAfter().map(Arguments::nanos).orElse(0L));
         if (isPurge && failure.reason().equals("ALREADY_RUNNING")) {
           deadline = System.nanoTime() + pause + timeoutNanos;
         } else if (channel.isShutdown()
@@ -106,7 +107,6 @@ public final class RetryingCalls {
   }
 
   private static boolean isTransient(CallException failure, boolean isIdempotent) {
-    return Failures.requiresFailover(failure.reason())
-        || (isIdempotent && failure.code() == Status.Code.UNAVAILABLE);
+    return failure.isRetryable() || (isIdempotent && failure.code() == Status.Code.UNAVAILABLE);
   }
 }

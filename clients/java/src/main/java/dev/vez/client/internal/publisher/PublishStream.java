@@ -253,7 +253,7 @@ final class PublishStream extends ClientCall.Listener<PublishResponse> {
       CallException failure = Failures.of(result.getFailure());
       boolean isUnknown = failure.reason().equals(Failures.OUTCOME_UNKNOWN);
       boolean waits = message.isMember() && failure.reason().equals(Failures.BACKLOG_FULL);
-      if (waits || (isUnknown ? message.isRepeatable() : Failures.isRetryable(failure.reason()))) {
+      if (waits || (isUnknown ? message.isRepeatable() : failure.isRetryable())) {
         if (waits) { // The broker would have recognised an earlier attempt.
           message = message.renewed(message.deadlineNanos(), message.first());
         }
@@ -288,7 +288,7 @@ final class PublishStream extends ClientCall.Listener<PublishResponse> {
     CallException failure = Failures.of(status, trailers);
     boolean isFinal = NON_RETRYABLE.contains(status.getCode());
     // Whether the server has certainly not accepted what it has not answered.
-    boolean isCertain = isFinal || Failures.isRetryable(failure.reason());
+    boolean isCertain = isFinal || failure.isRetryable();
     CallException reported =
         isCertain
             ? failure

@@ -1,6 +1,5 @@
 package dev.vez.client.internal.telemetry;
 
-import dev.vez.client.internal.worker.HandlerFailure;
 import dev.vez.client.internal.worker.JobState;
 import io.opentelemetry.api.GlobalOpenTelemetry;
 import io.opentelemetry.api.OpenTelemetry;
@@ -15,6 +14,7 @@ import io.opentelemetry.api.trace.propagation.W3CTraceContextPropagator;
 import io.opentelemetry.context.Context;
 import io.opentelemetry.context.propagation.TextMapGetter;
 import io.opentelemetry.context.propagation.TextMapPropagator;
+import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -32,6 +32,7 @@ public final class OpenTelemetryAdapter implements Telemetry {
   private static final String ID = "messaging.message.id";
   private static final String TYPE = "messaging.vez.job.type";
   private static final String TENANT = "messaging.vez.tenant";
+  private static final String OUTCOME = "messaging.vez.outcome";
   private static final String ERROR = "error.type";
 
   /** The conventional buckets in seconds, extended for long jobs. */
@@ -161,38 +162,79 @@ public final class OpenTelemetryAdapter implements Telemetry {
   }
 
   @Override
-  public @Nullable HandlerFailure process(JobState job, Attempt attempt) {
+  public JobSpan process(JobState job) {
     Instruments instruments = instruments();
-    try (var scope = parent(instruments, job).makeCurrent()) {
-      return instruments.isOff() ? attempt.run() : record(instruments, job, attempt);
+    Context parent = parent(instruments, job);
+    return instruments.isOff() ? new Propagated(parent) : new Recorded(instruments, job, parent);
+  }
+
+  private record Propagated(Context context) implements JobSpan {
+
+    @Override
+    public void within(Runnable task) {
+      try (var scope = context.makeCurrent()) {
+        task.run();
+      }
     }
   }
 
-  private static @Nullable HandlerFailure record(
-      Instruments instruments, JobState job, Attempt attempt) {
-    Span span =
-        instruments
-            .tracer()
-            .spanBuilder("process " + job.queue())
-            .setSpanKind(SpanKind.CONSUMER)
-            .setAllAttributes(attributes("process", job.queue(), job.type(), job.tenant()).build())
-            .setAttribute(ID, job.id())
-            .setAttribute("messaging.vez.attempt", job.attempts() + 1L)
-            .startSpan();
-    long start = System.nanoTime();
-    try (var scope = span.makeCurrent()) {
-      HandlerFailure failure = attempt.run();
+  private static final class Recorded implements JobSpan {
+
+    private final Instruments instruments;
+    private final JobState job;
+    private final Instant startedAt = Instant.now();
+    private final long startedNanos = System.nanoTime();
+    private final Span span;
+    private final Context context;
+
+    /** How long the handler ran; negative while it runs. */
+    private volatile long nanos = -1;
+
+    Recorded(Instruments instruments, JobState job, Context parent) {
+      this.instruments = instruments;
+      this.job = job;
+      this.span =
+          instruments
+              .tracer()
+              .spanBuilder("process " + job.queue())
+              .setParent(parent)
+              .setStartTimestamp(startedAt)
+              .setSpanKind(SpanKind.CONSUMER)
+              .setAllAttributes(
+                  attributes("process", job.queue(), job.type(), job.tenant()).build())
+              .setAttribute(ID, job.id())
+              .setAttribute("messaging.vez.attempt", job.attempts() + 1L)
+              .startSpan();
+      this.context = parent.with(span);
+    }
+
+    @Override
+    public boolean isRecording() {
+      return true;
+    }
+
+    @Override
+    public void within(Runnable task) {
+      context.wrap(task).run();
+    }
+
+    @Override
+    public void stop() {
+      nanos = System.nanoTime() - startedNanos;
+    }
+
+    @Override
+    public void end(String outcome, @Nullable Throwable failure) {
+      long duration = nanos < 0 ? System.nanoTime() - startedNanos : nanos;
       // Producers must not be able to create any number of time series.
       AttributesBuilder series =
           attributes("process", job.queue(), job.hasKnownType() ? job.type() : "", "");
-      if (failure != null && !failure.isPostponement()) {
-        fail(span, failure.cause());
-        series.put(ERROR, failure.cause().getClass().getName());
+      if (failure != null) {
+        fail(span, failure);
+        series.put(ERROR, failure.getClass().getName());
       }
-      instruments.duration().record((System.nanoTime() - start) / 1e9, series.build());
-      return failure;
-    } finally {
-      span.end();
+      instruments.duration().record(duration / 1e9, series.put(OUTCOME, outcome).build(), context);
+      span.setAttribute(OUTCOME, outcome).end(startedAt.plusNanos(duration));
     }
   }
 

@@ -1,6 +1,5 @@
 package dev.vez.client.internal.telemetry;
 
-import dev.vez.client.internal.worker.HandlerFailure;
 import dev.vez.client.internal.worker.JobState;
 import java.util.List;
 import java.util.Map;
@@ -36,15 +35,34 @@ public interface Telemetry {
     return sending.get();
   }
 
-  /** Runs an attempt in a span that continues the trace of its message. */
-  default @Nullable HandlerFailure process(JobState job, Attempt attempt) {
-    return attempt.run();
+  /** Starts the span of an attempt, which continues the trace of its message. */
+  default JobSpan process(JobState job) {
+    return JobSpan.NONE;
   }
 
-  /** An attempt of a job. */
-  interface Attempt {
+  /** The span and the duration of an attempt. Both measure only the handler. */
+  interface JobSpan {
 
-    /** Returns null if the attempt succeeds. Throws nothing. */
-    @Nullable HandlerFailure run();
+    JobSpan NONE = new JobSpan() {};
+
+    /** Whether {@link #end} records anything. */
+    default boolean isRecording() {
+      return false;
+    }
+
+    /** Runs a task while the span is current. */
+    default void within(Runnable task) {
+      task.run();
+    }
+
+    /** Notes that the handler has ended. */
+    default void stop() {}
+
+    /**
+     * Records the attempt.
+     *
+     * @param failure null unless the attempt counts as failed
+     */
+    default void end(String outcome, @Nullable Throwable failure) {}
   }
 }

@@ -1,6 +1,7 @@
 package dev.vez.client.internal.worker;
 
 import com.google.protobuf.ByteString;
+import dev.vez.protos.vez.v1.Done;
 import dev.vez.protos.vez.v1.Nack;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -20,11 +21,12 @@ public final class JobState {
   private volatile boolean hasKnownType;
   private volatile long timeoutMillis;
   private volatile boolean isLastOfType;
+  private volatile Done output = Done.getDefaultInstance();
+  private volatile @Nullable HandlerFailure failure;
 
   public JobState(dev.vez.protos.vez.v1.Delivery delivery) {
     this.delivery = delivery;
     this.progress = delivery.getProgress();
-    this.timeoutMillis = delivery.getTimeoutMs();
   }
 
   public dev.vez.protos.vez.v1.Delivery delivery() {
@@ -56,10 +58,6 @@ public final class JobState {
   /** Returns the number of failed attempts. */
   public int attempts() {
     return delivery.getMessage().getMetadata().getAttempts();
-  }
-
-  boolean keepsResult() {
-    return delivery.getKeepsResult();
   }
 
   // What the handler reports
@@ -103,7 +101,7 @@ public final class JobState {
     hasKnownType = true;
   }
 
-  /** Returns how long the handler may run; 0 for no limit. */
+  /** Returns how long the job's type lets the handler run; 0 for no limit. */
   long timeoutMillis() {
     return timeoutMillis;
   }
@@ -121,21 +119,38 @@ public final class JobState {
     isLastOfType = isLast;
   }
 
-  /**
-   * Returns whether a failure uses up the attempts of the job's type, and must become permanent.
-   */
-  public boolean exhaustsAttempts(HandlerFailure failure) {
-    Nack verdict = failure.verdict();
-    boolean stays =
-        verdict != null
-            && (verdict.hasPermanent()
-                || verdict.hasSnooze()
-                || !verdict.getPause().getLimit().isEmpty());
-    return isLastOfType && !stays;
+  boolean isLastOfType() {
+    return isLastOfType;
   }
 
-  /** Returns the verdict for the broker, which does not know the attempts of the job's type. */
-  @Nullable Nack verdictFor(HandlerFailure failure) {
-    return exhaustsAttempts(failure) ? HandlerFailure.PERMANENT : failure.verdict();
+  /** Returns whether a failure uses up the attempts of the job's type, and becomes permanent. */
+  public boolean exhaustsAttempts(Nack nack) {
+    return isLastOfType && !nack.hasPermanent() && Attempt.usesAttempt(nack);
+  }
+
+  // How the handler has ended
+
+  /** Notes the result and the messages for the ack. */
+  public void setOutput(Done done) {
+    output = done;
+  }
+
+  public void setFailure(HandlerFailure thrown) {
+    failure = thrown;
+  }
+
+  /** Returns null unless the handler has failed. */
+  public @Nullable HandlerFailure failure() {
+    return failure;
+  }
+
+  Done ack() {
+    return used.isEmpty() ? output : output.toBuilder().putAllUsed(used).build();
+  }
+
+  /** Returns null unless the handler has failed. */
+  @Nullable Nack nack() {
+    HandlerFailure thrown = failure;
+    return thrown == null ? null : thrown.nack().toBuilder().putAllUsed(used).build();
   }
 }

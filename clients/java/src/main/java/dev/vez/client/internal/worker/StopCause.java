@@ -11,6 +11,11 @@ public enum StopCause {
 
   /** Returns the error text of a job that was stopped for this reason. */
   public String text() {
-    return "the job was stopped: " + name().toLowerCase(Locale.ROOT);
+    return "the job was stopped: " + this;
+  }
+
+  @Override
+  public String toString() {
+    return name().toLowerCase(Locale.ROOT);
   }
 }

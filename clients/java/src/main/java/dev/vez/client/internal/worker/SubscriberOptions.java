@@ -1,13 +1,24 @@
 package dev.vez.client.internal.worker;
 
-import java.time.Duration;
-
 /**
- * What a {@link Subscriber} needs of the validated {@code ConsumeOptions}.
+ * The options of a {@link WorkerStateMachine}. Times are in microseconds.
  *
- * @param prefetch 0 if it is adaptive
- * @param maxJobs 0 for no limit
+ * @param concurrency the number of slots
+ * @param prefetch how many messages may wait for a slot, or {@link #ADAPTIVE}
  * @param timeout the client's timeout for calls
+ * @param reportedStarts how many jobs of a stream start only with a report
+ * @param maxJobs after how many handler calls the worker shuts down
  */
 public record SubscriberOptions(
-    int concurrency, int prefetch, long maxJobs, Duration shutdownTimeout, Duration timeout) {}
+    int concurrency,
+    int prefetch,
+    long timeout,
+    long shutdownTimeout,
+    int reportedStarts,
+    long maxJobs) {
+
+  /** Adapts the prefetch to the jobs. */
+  public static final int ADAPTIVE = -1;
+
+  public static final int REPORTED_STARTS = 256;
+}

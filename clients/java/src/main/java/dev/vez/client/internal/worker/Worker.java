@@ -1,32 +1,56 @@
 package dev.vez.client.internal.worker;
 
+import static java.nio.file.StandardOpenOption.APPEND;
+import static java.nio.file.StandardOpenOption.CREATE;
+
 import dev.vez.client.internal.Environment;
 import dev.vez.client.internal.Threads;
 import dev.vez.client.internal.Warnings;
 import dev.vez.client.internal.connection.CallException;
+import dev.vez.protos.vez.v1.SubscribeOpen;
 import dev.vez.protos.vez.v1.WorkerInfo;
 import io.grpc.ManagedChannel;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.Executor;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 
 /** The subscriptions of a client, and the threads that they share. Thread-safe. */
 public final class Worker {
 
   private static final String VERSION = "vez-java/1.0.0-rc.1";
 
+  /** The workers of this process that have consumed, and are not shut down. */
+  private static final Set<Worker> ALL = ConcurrentHashMap.newKeySet();
+
   private final ManagedChannel channel;
   private final String name;
-  private final ExecutorService handlers = newHandlers();
-  private final ScheduledExecutorService timer =
-      Executors.newSingleThreadScheduledExecutor(task -> Threads.daemon(task, "vez-timer"));
+  private final Supplier<Now> clock;
+  private final String heartbeatFile;
+  private final ScheduledExecutorService timer = newTimer("vez-timer");
+
+  /** Not the timer, because a file system may block. */
+  private final ScheduledExecutorService heartbeat = newTimer("vez-heartbeat");
+
+  /** Why subscriptions have ended by themselves, until their queues are consumed again. */
+  private final Map<String, CallException> failures = new ConcurrentHashMap<>();
 
   /** The subscriptions that have not ended yet. */
   private final Set<Subscriber> subscribers = ConcurrentHashMap.newKeySet();
@@ -38,29 +62,33 @@ public final class Worker {
 
   /**
    * @param name how operators see this worker; empty for {@code host:pid}
+   * @param heartbeatFile the file to touch while the process is healthy; empty for none
    */
-  public Worker(ManagedChannel channel, String name) {
+  public Worker(ManagedChannel channel, String name, Supplier<Now> clock, String heartbeatFile) {
     this.channel = channel;
     this.name = name;
+    this.clock = clock;
+    this.heartbeatFile = heartbeatFile;
+  }
+
+  private static ScheduledExecutorService newTimer(String name) {
+    var timer =
+        new ScheduledThreadPoolExecutor(
+            1, task -> Threads.isolated(task, name), new ThreadPoolExecutor.DiscardPolicy());
+    timer.setRemoveOnCancelPolicy(true);
+    return timer;
   }
 
   /**
-   * Virtual threads are cheap to wake. Before Java 24, synchronized blocks can pin their carriers.
+   * Starts a subscription.
+   *
+   * @throws UncheckedIOException if the heartbeat file cannot be written
    */
-  private static ExecutorService newHandlers() {
-    if (Runtime.version().feature() < 24) {
-      return Executors.newCachedThreadPool(task -> Threads.daemon(task, "vez-handler"));
-    }
-    try { // The client is compiled for Java 17.
-      return (ExecutorService)
-          Executors.class.getMethod("newVirtualThreadPerTaskExecutor").invoke(null);
-    } catch (ReflectiveOperationException e) {
-      throw new LinkageError("Cannot create virtual threads", e);
-    }
-  }
-
-  /** Starts a subscription. */
   public Subscriber subscribe(String queue, SubscriberOptions options, JobRunner runner) {
+    touchHeartbeatFile();
+    if (ALL.add(this) && !heartbeatFile.isEmpty()) {
+      var unused = heartbeat.scheduleWithFixedDelay(this::beat, 1, 1, TimeUnit.SECONDS);
+    }
     hasConsumed = true;
     WorkerInfo info =
         WorkerInfo.newBuilder()
@@ -68,7 +96,9 @@ public final class Worker {
             .setConcurrency(options.concurrency())
             .setClient(VERSION)
             .build();
-    Subscriber subscriber = new Subscriber(channel, queue, info, options, runner, handlers, timer);
+    SubscribeOpen open = SubscribeOpen.newBuilder().setQueue(queue).setWorker(info).build();
+    Subscriber subscriber = new Subscriber(channel, open, options, runner, timer, clock);
+    failures.remove(queue);
     subscribers.add(subscriber);
     var unused =
         subscriber
@@ -76,12 +106,44 @@ public final class Worker {
             .whenComplete(
                 (end, failure) -> {
                   if (failure != null) {
+                    failures.put(queue, (CallException) Objects.requireNonNull(failure.getCause()));
                     ended.completeExceptionally(failure);
                   }
                   subscribers.remove(subscriber);
                 });
     subscriber.start();
     return subscriber;
+  }
+
+  /** Returns why the process should be restarted; empty if all subscriptions are healthy. */
+  public Optional<CallException> problem() {
+    return subscribers.stream()
+        .map(Subscriber::problem)
+        .filter(Objects::nonNull)
+        .findFirst()
+        .or(() -> failures.values().stream().findFirst());
+  }
+
+  private void beat() {
+    if (!subscribers.isEmpty() && ALL.stream().allMatch(each -> each.problem().isEmpty())) {
+      try {
+        touchHeartbeatFile();
+      } catch (UncheckedIOException e) {
+        // The probe will fail. The next beat tries again.
+      }
+    }
+  }
+
+  private void touchHeartbeatFile() {
+    if (heartbeatFile.isEmpty()) {
+      return;
+    }
+    try {
+      Path file = Files.write(Path.of(heartbeatFile), new byte[0], CREATE, APPEND);
+      Files.setLastModifiedTime(file, FileTime.from(Instant.now()));
+    } catch (IOException e) {
+      throw new UncheckedIOException("Cannot write VEZ_HEARTBEAT_FILE: " + e, e);
+    }
   }
 
   private static String host() {
@@ -96,7 +158,7 @@ public final class Worker {
   /**
    * Waits until all subscriptions have ended, or the thread is interrupted.
    *
-   * @throws CallException as soon as the broker rejects a subscription
+   * @throws CallException as soon as a subscription has ended by itself
    */
   public void await() {
     if (!hasConsumed) {
@@ -115,24 +177,23 @@ public final class Worker {
     }
   }
 
-  /** Whether the current thread runs a handler. */
+  /** Whether the current thread runs a handler or a hook. */
   public boolean isInHandler() {
     return subscribers.stream().anyMatch(Subscriber::isInHandler);
   }
 
   /** Closes the subscriptions in parallel, so that their shutdown timeouts do not add up. */
   public void closeSubscribers() {
-    Executor threads = task -> Threads.daemon(task, "vez-close").start();
-    CompletableFuture.allOf(
-            subscribers.stream()
-                .map(each -> CompletableFuture.runAsync(each::close, threads))
-                .toArray(CompletableFuture<?>[]::new))
-        .join();
+    List<Subscriber> all = List.copyOf(subscribers);
+    all.forEach(Subscriber::shutdown);
+    all.forEach(Subscriber::join);
   }
 
   /** Ends the threads, after {@link #closeSubscribers}. */
   public void shutdown() {
-    handlers.shutdown();
+    closeSubscribers(); // Those that have started meanwhile need the timer to end.
+    ALL.remove(this);
+    heartbeat.shutdownNow();
     timer.shutdownNow();
     ended.complete(null);
   }
