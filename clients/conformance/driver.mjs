@@ -13,9 +13,12 @@ const client = new Client({
   idempotent: DRIVER_IDEMPOTENT !== 'false',
   timeoutMs: DRIVER_TIMEOUT_MS ? Number(DRIVER_TIMEOUT_MS) : undefined,
   shutdownTimeoutMs: DRIVER_SHUTDOWN_MS ? Number(DRIVER_SHUTDOWN_MS) : undefined,
+  onOutcome: (job, { kind, error, isError }) =>
+    say({ outcome: job.id, kind, error: String(error ?? '').slice(0, 200), is_error: isError }),
 });
 let started = 0;
 let lastHandle;
+const leaked = [];
 
 // The client finds OpenTelemetry in its own folder.
 const load = createRequire(new URL('../node/', import.meta.url));
@@ -35,9 +38,16 @@ const invoice = jobType('invoice-v2', {
     at: z.iso.datetime({ offset: true }).pipe(z.coerce.date()),
     id: z.uuid(),
     amount: z.union([z.string().regex(/^-?\d+(\.\d+)?$/), z.number()]).transform(String),
+    currency: z.enum(['EUR']),
   }),
 });
-const INVOICE = { at: new Date('2026-01-02T03:04:05Z'), id: '123e4567-e89b-12d3-a456-426614174000', amount: '19.99' };
+const payment = jobType('payment', { queue: 'typed', maxAttempts: 1, schema: z.object({}) });
+const INVOICE = {
+  at: new Date('2026-01-02T03:04:05Z'),
+  id: '123e4567-e89b-12d3-a456-426614174000',
+  amount: '19.99',
+  currency: 'EUR',
+};
 
 const say = (event) => process.stdout.write(`${JSON.stringify(event)}\n`);
 
@@ -55,7 +65,7 @@ const FAILURES = {
 };
 
 const VERDICTS = {
-  retry_after: (duration) => new RetryAfter(duration),
+  retry_after: (duration, limit, options) => new RetryAfter(duration, options),
   snooze: (duration) => new Snooze(duration),
   pause: (duration, limit) => new Pause(duration, limit),
   permanent: () => new Permanent('bad request'),
@@ -99,6 +109,12 @@ const work = async (job, name, details) => {
   };
   say({ started: name, attempts, last_attempt: job.isLastAttempt, tenant, trace: trace.traceparent ?? '', ...known });
   addEffects(job, name);
+  if (headers.leaks_mb) {
+    leaked.push(Buffer.alloc(headers.leaks_mb << 20, 'x'));
+  }
+  if (headers.kills) {
+    process.kill(process.pid, 'SIGKILL');
+  }
   while (started < Number(headers.together ?? 0)) {
     await sleep(10);
   }
@@ -115,14 +131,16 @@ const work = async (job, name, details) => {
       job.checkStop();
     }
   }
+  const options = headers.cause && { cause: new Error(headers.cause) };
   if (headers.verdict) {
-    throw VERDICTS[headers.verdict](headers.retry_after ?? { milliseconds: Number(headers.verdict_ms) }, headers.limit);
+    const duration = headers.retry_after ?? { milliseconds: Number(headers.verdict_ms) };
+    throw VERDICTS[headers.verdict](duration, headers.limit, options);
   }
   if (headers.fails_with) {
     throw FAILURES[headers.fails_with]();
   }
   if (headers.fails) {
-    throw new Error(headers.fails);
+    throw new Error(headers.fails, options);
   }
   say({ finished: name });
   return { invalid: new Set(), huge: 'x'.repeat(70_000) }[headers.returns] ?? headers.returns;
@@ -133,6 +151,8 @@ const handle = (job) => work(job, job.headers.json ? job.json().text : job.paylo
 const handleInvoice = invoice.handler((job, { text, at, id, amount }) =>
   work(job, text, { invoice: `${at.getTime() / 1_000} ${id} ${amount}` }),
 );
+
+const handlePayment = payment.handler((job) => work(job, 'payment'));
 
 /** Writes all messages from one buffer and one object. */
 const reuse = async (messageOf, payloads, headers) => {
@@ -199,7 +219,11 @@ const targetOf = ({ handle, queue, tenant, unique_key: key }, options) =>
 /** Each returns its event, if it has one. */
 const COMMANDS = {
   consume: ({ queue, concurrency, typed }) =>
-    void client.consume(queue, typed ? route(handleInvoice) : handle, { concurrency: Number(concurrency) }),
+    void client.consume(queue, typed ? route(handleInvoice, handlePayment) : handle, { concurrency }),
+  health: () => {
+    client.health();
+    return { health: 'OK' };
+  },
   declare_queue: ({ queue, settings }) =>
     client.declareQueue(queue, camelCase(settings)).then(() => ({ declared: queue })),
   declare_tenant: ({ queue, tenant, settings }) =>
@@ -273,5 +297,6 @@ try {
   await client.run();
 } catch (error) {
   say({ ended: error.reason || error.code });
+  throw error;
 }
 process.exit(0);

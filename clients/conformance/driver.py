@@ -2,6 +2,7 @@
 
 import json
 import os
+import signal
 import sys
 import threading
 import time
@@ -10,6 +11,7 @@ from dataclasses import dataclass
 from datetime import datetime, timezone
 from decimal import Decimal
 from functools import cache
+from typing import Literal
 from uuid import UUID
 
 import vez
@@ -21,6 +23,7 @@ except ImportError:
 
 started = 0
 last_handle = None
+leaked = []
 lock = threading.Lock()
 
 
@@ -30,12 +33,16 @@ class Invoice:
     at: datetime
     id: UUID
     amount: Decimal
+    currency: Literal["EUR"]
 
 
 @cache
 def invoice_type():
     """Lazy, because importing pydantic would slow down every scenario."""
     return vez.JobType("invoice-v2", Invoice, queue="typed", max_attempts=2, timeout=2)
+
+
+payment_type = vez.JobType("payment", dict, queue="typed", max_attempts=1)
 
 
 class NoText(Exception):
@@ -54,7 +61,12 @@ FAILURES = {
 
 def say(**event):
     with lock:
-        print(json.dumps(event), flush=True)
+        sys.stdout.write(json.dumps(event) + "\n")  # In one piece, because supervised processes share the output.
+        sys.stdout.flush()
+
+
+def report(job, outcome):
+    say(outcome=job.id, kind=outcome.kind, error=str(outcome.error or "")[:200], is_error=outcome.is_error)
 
 
 VERDICTS = {
@@ -85,6 +97,16 @@ def add_effects(job, name):
                 batch.publish(vez.Message(job.queue, name + " member"))
 
 
+def misbehave(headers):
+    if "leaks_mb" in headers:
+        leaked.append(b"x" * (int(headers["leaks_mb"]) << 20))
+    if "kills" in headers:
+        os.kill(os.getpid(), signal.SIGKILL)
+    until = time.monotonic() + int(headers.get("computes_ms", 0)) / 1000
+    while time.monotonic() < until:
+        pass
+
+
 def handle(job):
     return work(job, job.json()["text"] if "json" in job.headers else job.payload.decode())
 
@@ -95,12 +117,16 @@ def handle_invoice(job, invoice):
     )
 
 
+def typed_route():
+    return vez.route(invoice_type().handler(handle_invoice), payment_type.handler(lambda job, _: work(job, "payment")))
+
+
 def work(job, name, **details):
     global started
     with lock:
         started += 1
     event = {"started": name, "attempts": job.attempts, "last_attempt": job.is_last_attempt, "tenant": job.tenant}
-    event.update(details, type=job.type, unique_key=job.unique_key)
+    event.update(details, type=job.type, unique_key=job.unique_key, pid=str(os.getpid()))
     event.update(run=f"{job.schedule} {int(job.planned_at.timestamp())}" if job.planned_at else "")
     event.update(lane=job.lane, progress=job.progress or "", counts=text_of(job.counts))
     if propagate:
@@ -109,6 +135,7 @@ def work(job, name, **details):
         event["trace"] = trace.get("traceparent", "")
     say(**event)
     add_effects(job, name)
+    misbehave(job.headers)
     while started < int(job.headers.get("together", 0)):
         time.sleep(0.01)
     if "takes_ms" in job.headers and job.stop.wait(int(job.headers["takes_ms"]) / 1000):
@@ -119,13 +146,14 @@ def work(job, name, **details):
         say(stopped=name, reason=job.stop_reason)
         if job.headers["awaits_stop"] != "return":
             job.check_stop()
+    cause = ConnectionError(job.headers["cause"]) if "cause" in job.headers else None
     if "verdict" in job.headers:
         duration = job.headers.get("retry_after", int(job.headers.get("verdict_ms", 0)) / 1000)
-        raise VERDICTS[job.headers["verdict"]](duration, job.headers.get("limit", ""))
+        raise VERDICTS[job.headers["verdict"]](duration, job.headers.get("limit", "")) from cause
     if "fails_with" in job.headers:
         raise FAILURES[job.headers["fails_with"]]()
     if "fails" in job.headers:
-        raise RuntimeError(job.headers["fails"])
+        raise RuntimeError(job.headers["fails"]) from cause
     say(finished=name)
     if "returns" in job.headers:
         return {"invalid": {1}, "huge": "x" * 70_000}.get(job.headers["returns"], job.headers["returns"])
@@ -181,7 +209,7 @@ def publish(queue, how, headers, payloads):
     if how == "typed":
         del options["type"]
         at, id = datetime(2026, 1, 2, 3, 4, 5, tzinfo=timezone.utc), UUID("123e4567-e89b-12d3-a456-426614174000")
-        invoices = [Invoice(each, at, id, Decimal("19.99")) for each in payloads]
+        invoices = [Invoice(each, at, id, Decimal("19.99"), "EUR") for each in payloads]
         return [client.publish(invoice_type().message(each, **options)) for each in invoices]
     if how == "reuse":
         buffer = bytearray()
@@ -227,8 +255,11 @@ def execute(command):
         client.declare_limit(command["limit"], **settings_of(command))
         say(declared=command["limit"])
     elif action == "consume":
-        handler = vez.route(invoice_type().handler(handle_invoice)) if command.get("typed") else handle
+        handler = typed_route() if command.get("typed") else handle
         client.consume(queue, handler, concurrency=int(command["concurrency"]))
+    elif action == "health":
+        client.health()
+        say(health="OK")
     elif action == "batch":
         last_handle = run_batch(queue, command)
     elif action == "lookup":
@@ -269,13 +300,23 @@ def obey():
     os._exit(1)  # The test has ended.
 
 
+def supervised():
+    """The entry point for `python -m vez.worker`, whose processes take no commands."""
+    client.consume(os.environ["DRIVER_QUEUE"], handle, concurrency=int(os.environ["DRIVER_CONCURRENCY"]))
+    client.run()
+
+
 client = vez.Client(
     idempotent=os.environ.get("DRIVER_IDEMPOTENT") != "false",
     timeout=int(os.environ.get("DRIVER_TIMEOUT_MS", 30_000)) / 1000,
     shutdown_timeout=int(os.environ.get("DRIVER_SHUTDOWN_MS", 20_000)) / 1000,
+    on_outcome=report,
 )
-threading.Thread(target=obey, daemon=True).start()
-try:
-    client.run()
-except vez.VezError as error:
-    say(ended=error.reason or error.code)
+
+if __name__ == "__main__":
+    threading.Thread(target=obey, daemon=True).start()
+    try:
+        client.run()
+    except vez.VezError as error:
+        say(ended=error.reason or error.code)
+        raise

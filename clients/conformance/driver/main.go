@@ -3,6 +3,7 @@ package main
 
 import (
 	"bufio"
+	"bytes"
 	"context"
 	"encoding/json"
 	"errors"
@@ -66,20 +67,26 @@ func (d *decimal) UnmarshalJSON(encoded []byte) error {
 }
 
 type invoice struct {
-	Text   string    `json:"text"`
-	At     time.Time `json:"at"`
-	ID     string    `json:"id"`
-	Amount decimal   `json:"amount"`
+	Text     string    `json:"text"`
+	At       time.Time `json:"at"`
+	ID       string    `json:"id"`
+	Amount   decimal   `json:"amount"`
+	Currency string    `json:"currency"`
 }
 
 func (i invoice) Validate() error {
 	if i.Text == "" || i.At.IsZero() || len(i.ID) != 36 || i.Amount == "" {
 		return errors.New("text, at, id and amount are required")
 	}
+	if i.Currency != "EUR" {
+		return errors.New("unknown currency")
+	}
 	return nil
 }
 
 var invoiceType = vez.JobType[invoice]{Name: "invoice-v2", Queue: "typed", MaxAttempts: 2, Timeout: 2 * time.Second}
+
+var paymentType = vez.JobType[struct{}]{Name: "payment", Queue: "typed", MaxAttempts: 1}
 
 type event map[string]interface{}
 
@@ -87,6 +94,7 @@ var (
 	output  = json.NewEncoder(os.Stdout)
 	mutex   sync.Mutex
 	started int32
+	leaked  [][]byte      // Guarded by the mutex.
 	last    vez.Published // Of the last publish or batch.
 )
 
@@ -96,6 +104,14 @@ func say(what event) {
 	if err := output.Encode(what); err != nil {
 		log.Fatal(err)
 	}
+}
+
+func report(_ context.Context, job *vez.Job, outcome vez.Outcome) {
+	text := ""
+	if outcome.Err != nil {
+		text = fmt.Sprintf("%.200v", outcome.Err)
+	}
+	say(event{"outcome": job.ID, "kind": outcome.Kind, "error": text, "is_error": outcome.IsError})
 }
 
 func number(text string) int {
@@ -157,6 +173,24 @@ func addEffects(job *vez.Job, name string) {
 	}
 }
 
+func misbehave(headers map[string]string) {
+	if megabytes := number(headers["leaks_mb"]); megabytes > 0 {
+		mutex.Lock()
+		leaked = append(leaked, bytes.Repeat([]byte("x"), megabytes<<20))
+		mutex.Unlock()
+	}
+	if headers["kills"] != "" {
+		syscall.Kill(os.Getpid(), syscall.SIGKILL)
+	}
+}
+
+func withCause(err error, job *vez.Job) error {
+	if cause := job.Headers["cause"]; cause != "" {
+		return fmt.Errorf("%w: %w", err, errors.New(cause))
+	}
+	return err
+}
+
 func resultOf(job *vez.Job) any {
 	switch job.Headers["returns"] {
 	case "invalid":
@@ -169,6 +203,10 @@ func resultOf(job *vez.Job) any {
 
 func handleInvoice(ctx context.Context, job *vez.Job, payload invoice) (any, error) {
 	return resultOf(job), handle(ctx, job, payload.Text, fmt.Sprintf("%d %s %s", payload.At.Unix(), payload.ID, payload.Amount))
+}
+
+func handlePayment(ctx context.Context, job *vez.Job, _ struct{}) error {
+	return handle(ctx, job, "payment", "")
 }
 
 func handleUntyped(ctx context.Context, job *vez.Job) (any, error) {
@@ -195,6 +233,7 @@ func handle(ctx context.Context, job *vez.Job, name, invoice string) error {
 		"counts": textOf(job.Counts), "type": job.Type, "invoice": invoice, "run": run,
 	})
 	addEffects(job, name)
+	misbehave(job.Headers)
 	for int(atomic.LoadInt32(&started)) < number(job.Headers["together"]) {
 		time.Sleep(10 * time.Millisecond)
 	}
@@ -220,7 +259,7 @@ func handle(ctx context.Context, job *vez.Job, name, invoice string) error {
 	}
 	switch duration := millis(job.Headers["verdict_ms"]); job.Headers["verdict"] {
 	case "retry_after":
-		return vez.RetryAfter(duration)
+		return withCause(vez.RetryAfter(duration), job)
 	case "snooze":
 		return vez.Snooze(duration)
 	case "pause":
@@ -241,7 +280,7 @@ func handle(ctx context.Context, job *vez.Job, name, invoice string) error {
 		runtime.Goexit()
 	}
 	if text := job.Headers["fails"]; text != "" {
-		return errors.New(text)
+		return withCause(errors.New(text), job)
 	}
 	say(event{"finished": name})
 	return nil
@@ -318,7 +357,7 @@ func publish(ctx context.Context, client *vez.Client, order command) ([]vez.Publ
 	case "typed":
 		var all []vez.Published
 		for _, text := range order.Payloads {
-			payload := invoice{text, time.Date(2026, 1, 2, 3, 4, 5, 0, time.UTC), "123e4567-e89b-12d3-a456-426614174000", "19.99"}
+			payload := invoice{text, time.Date(2026, 1, 2, 3, 4, 5, 0, time.UTC), "123e4567-e89b-12d3-a456-426614174000", "19.99", "EUR"}
 			published, err := client.Publish(ctx, invoiceType.Message(payload, options...))
 			if err != nil {
 				return nil, err
@@ -391,6 +430,8 @@ func execute(ctx context.Context, client *vez.Client, order command) (event, err
 	case "declare_limit":
 		limit := vez.LimitSettings{Concurrency: given.Concurrency}
 		return event{"declared": order.Limit}, client.DeclareLimit(ctx, order.Limit, limit)
+	case "health":
+		return event{"health": "OK"}, client.Health()
 	case "batch":
 		return runBatch(ctx, client, order)
 	case "lookup":
@@ -456,6 +497,7 @@ func main() {
 		DisableIdempotency: os.Getenv("DRIVER_IDEMPOTENT") == "false",
 		Headers:            inject,
 		Middleware:         []vez.Middleware{extract},
+		OnOutcome:          report,
 	})
 	if err != nil {
 		log.Fatal(err)
@@ -463,6 +505,7 @@ func main() {
 	ctx, cancel := signal.NotifyContext(context.Background(), syscall.SIGTERM, syscall.SIGINT)
 	defer cancel()
 	var consumers sync.WaitGroup
+	var status atomic.Int32
 	go func() {
 		lines := bufio.NewScanner(os.Stdin)
 		lines.Buffer(nil, 64<<20)
@@ -474,13 +517,14 @@ func main() {
 			if order.Do == "consume" {
 				var handler vez.Handler = vez.Returning(handleUntyped)
 				if order.Typed {
-					handler = vez.Route(invoiceType.Handler(vez.WithResult(handleInvoice)))
+					handler = vez.Route(invoiceType.Handler(vez.WithResult(handleInvoice)), paymentType.Handler(handlePayment))
 				}
 				consumers.Add(1)
 				go func() {
 					defer consumers.Done()
 					if err := client.Consume(ctx, order.Queue, order.Concurrency, handler); err != nil {
 						say(event{"ended": reason(err)})
+						status.Store(1)
 						cancel()
 					}
 				}()
@@ -495,4 +539,5 @@ func main() {
 	<-ctx.Done()
 	consumers.Wait()
 	client.Close()
+	os.Exit(int(status.Load()))
 }

@@ -98,7 +98,7 @@ abstract class ChainAndBatchScenarios {
     queue.awaitEmpty();
     assertThat(queue.starts()).hasSize(1);
     assertThat(queue.driver.log())
-        .filteredOn(line -> line.contains(id))
+        .filteredOn(line -> line.contains(id) && !line.startsWith("  ")) // Node.js indents fields.
         .singleElement(STRING)
         .doesNotContain("lease", "twice");
   }

@@ -40,6 +40,7 @@ final class ClientDriver implements AutoCloseable {
           "schedules",
           "batch",
           "state",
+          "health",
           "rejected");
 
   private final Process process;
@@ -66,8 +67,13 @@ final class ClientDriver implements AutoCloseable {
   /** Starts the program with the client of another release. */
   ClientDriver(Language language, Release release, Map<String, String> environment)
       throws IOException, InterruptedException {
-    language.assumeAvailable();
-    ProcessBuilder builder = new ProcessBuilder(language.command(release));
+    this(language.command(release), release, environment);
+  }
+
+  /** Starts the program with another command, such as that of a supervisor. */
+  ClientDriver(List<String> command, Release release, Map<String, String> environment)
+      throws IOException {
+    ProcessBuilder builder = new ProcessBuilder(command);
     builder.environment().put("PYTHONPATH", release.sources().resolve("clients/python").toString());
     builder.environment().put("PYTHONDONTWRITEBYTECODE", "1");
     builder.environment().putAll(environment);
@@ -110,9 +116,15 @@ final class ClientDriver implements AutoCloseable {
     command(Map.of("do", "consume", "queue", queue, "concurrency", concurrency));
   }
 
-  /** Starts a worker that has only the handler of the driver's job type. */
-  void consumeTyped(int concurrency) {
-    command(Map.of("do", "consume", "queue", "typed", "concurrency", concurrency, "typed", true));
+  /** Starts a worker that has only the handlers of the driver's job types. */
+  void consumeTyped(String queue, int concurrency) {
+    command(Map.of("do", "consume", "queue", queue, "concurrency", concurrency, "typed", true));
+  }
+
+  /** Returns {@code OK}, or the reason why the liveness check fails. */
+  String health() {
+    Struct answer = ask(Map.of("do", "health"));
+    return text(answer, answer.containsFields("rejected") ? "rejected" : "health");
   }
 
   /**
@@ -218,6 +230,30 @@ final class ClientDriver implements AutoCloseable {
     assertThat(texts(about(payload::equals, "stopped"), "reason")).startsWith(reason);
   }
 
+  /**
+   * Waits for the outcomes of a message, and checks that it has exactly these.
+   *
+   * @param expected their kinds, followed by {@code " error"} if an error tracker should see them
+   * @return the texts of their errors
+   */
+  List<String> awaitOutcomes(String id, String... expected) {
+    await("outcome", id);
+    Conditions.await(
+        "the outcomes " + List.of(expected), () -> outcomes(id).size() >= expected.length);
+    assertThat(outcomes(id)).containsExactlyInAnyOrder(expected);
+    return texts(about(id::equals, "outcome"), "error");
+  }
+
+  /** The outcomes of a message so far, as for {@link #awaitOutcomes}. */
+  List<String> outcomes(String id) {
+    return about(id::equals, "outcome").stream()
+        .map(
+            each ->
+                text(each, "kind")
+                    + (each.getFieldsOrThrow("is_error").getBoolValue() ? " error" : ""))
+        .toList();
+  }
+
   /** The events of these kinds whose texts match, such as the starts of some jobs. */
   List<Struct> about(Predicate<String> text, String... kinds) {
     return events.stream()
@@ -242,6 +278,10 @@ final class ClientDriver implements AutoCloseable {
     return log;
   }
 
+  ProcessHandle process() {
+    return process.toHandle();
+  }
+
   /** Sends a signal, such as {@code STOP}. */
   void signal(String name) throws IOException, InterruptedException {
     assertThat(
@@ -264,6 +304,8 @@ final class ClientDriver implements AutoCloseable {
 
   @Override
   public void close() {
+    List<ProcessHandle> children = process.children().toList();
     process.destroyForcibly();
+    children.forEach(ProcessHandle::destroyForcibly);
   }
 }

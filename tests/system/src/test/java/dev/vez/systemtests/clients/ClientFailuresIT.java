@@ -13,8 +13,8 @@ import dev.vez.client.Message;
 import dev.vez.client.Settings;
 import dev.vez.ports.runtime.Conditions;
 import dev.vez.protos.fila.v1.GetStatsResponse;
+import dev.vez.protos.vez.v1.Delivery;
 import dev.vez.protos.vez.v1.PublishRequest;
-import dev.vez.protos.vez.v1.SettleStatus;
 import dev.vez.systemtests.harness.Attempts;
 import dev.vez.systemtests.harness.Broker;
 import dev.vez.systemtests.harness.Brokers;
@@ -34,6 +34,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -301,25 +302,6 @@ final class ClientFailuresIT {
   @Tag("clients")
   @ParameterizedTest
   @EnumSource
-  void shouldNackAJobThatIgnoresItsTimeLimitAndKeepItsSlot(Language language) throws Exception {
-    String queue = Brokers.newQueue();
-    client.vez().declareQueue(queue, Settings.of().timeout(Duration.ofSeconds(1)).maxAttempts(1));
-    try (ClientDriver driver = start(language, Map.of())) {
-      String id = publish(driver, queue, Map.of("blocks_ms", "10000"));
-      driver.consume(queue, 1);
-
-      driver.awaitLog("ignores the stop signal", id);
-      assertThat(client.take(queue + ".dlq", 1)).map(Job::id).containsExactly(id);
-
-      assertThat(driver.publish("single", queue, Map.of(), List.of("next"))).isEmpty();
-      driver.await("finished", "next");
-      assertThat(driver.events("finished")).containsExactly("job", "next");
-    }
-  }
-
-  @Tag("clients")
-  @ParameterizedTest
-  @EnumSource
   void shouldLogAndReleaseAJobThatIgnoresTheShutdown(Language language) throws Exception {
     String queue = createQueue(LONG_LEASE);
     try (ClientDriver driver = start(language, Map.of("DRIVER_SHUTDOWN_MS", "200"))) {
@@ -331,6 +313,7 @@ final class ClientFailuresIT {
 
       driver.awaitLog("ignores the stop signal", id);
       var _ = driver.awaitExit();
+      driver.awaitOutcomes(id, "released");
     }
     assertThat(client.take(queue, 1).getFirst().attempts()).isZero();
   }
@@ -376,6 +359,7 @@ final class ClientFailuresIT {
 
       driver.awaitLog("lost the lease", id);
       driver.awaitStop("job", "lease_lost");
+      driver.awaitOutcomes(id, "lost");
     }
   }
 
@@ -459,73 +443,28 @@ final class ClientFailuresIT {
   @Tag("ci")
   @ParameterizedTest
   @EnumSource
-  void shouldConfirmOnlyALeaseThatMayHaveExpired(Language language) throws Exception {
-    long full = LONG_LEASE.toMillis();
-    try (ScriptedBroker scripted = new ScriptedBroker();
-        ClientDriver driver = start(language, Map.of("VEZ_ADDR", address(scripted.port())))) {
-      driver.consume("q", 1);
-      // The first lease may need an extension, because its age includes the time to connect.
-      scripted.deliver("first", full, full, scripted.awaitCredit() + full);
-      Conditions.await(() -> scripted.isAcked("first"));
-
-      scripted.answerExtensions(null);
-      scripted.deliver("fresh", full, full, scripted.awaitCredit() + full);
-      driver.await("finished", "fresh");
-
-      scripted.deliver("nearly over", 4, full, scripted.awaitCredit() + 4);
-      Conditions.await(() -> !scripted.extensions("nearly over").isEmpty());
-      assertThat(driver.events("started")).containsExactly("first", "fresh");
-      scripted.answerExtensions(SettleStatus.SETTLE_STATUS_SETTLED);
-      driver.await("finished", "nearly over");
-      assertThat(scripted.extensions("nearly over")).containsOnly(full);
-
-      // The broker may have dropped the connection and taken this one back, long before its
-      // deadline.
-      long hour = Duration.ofHours(1).toMillis();
-      scripted.answerExtensions(SettleStatus.SETTLE_STATUS_LEASE_LOST);
-      scripted.deliver("unread", hour, hour, scripted.awaitCredit() + hour - 60_000);
-      Conditions.await(() -> scripted.isReleased("unread"));
-
-      scripted.deliver("delayed", full, full, scripted.awaitCredit() - 1);
-      scripted.deliver("clock set back", full, full, scripted.awaitCredit() + 3 * full);
-      Conditions.await(
-          () -> scripted.isReleased("delayed") && scripted.isReleased("clock set back"));
-
-      scripted.answerExtensions(SettleStatus.SETTLE_STATUS_CANCELLED);
-      scripted.deliver("cancelled", full, full, 0);
-      Conditions.await(() -> scripted.isReleased("cancelled"));
-
-      scripted.answerExtensions(null);
-      scripted.deliver("unanswered", 1_000, 1_000, 0);
-      Conditions.await(() -> scripted.isReleased("unanswered"));
-      assertThat(driver.events("started")).containsExactly("first", "fresh", "nearly over");
-    }
-  }
-
-  @Tag("ci")
-  @ParameterizedTest
-  @EnumSource
   void shouldContinueWhateverTheDurationOfALease(Language language) throws Exception {
-    try (ScriptedBroker scripted = new ScriptedBroker();
-        ClientDriver driver = start(language, Map.of("VEZ_ADDR", address(scripted.port())))) {
-      driver.consume("q", 1);
-      scripted.answerExtensions(SettleStatus.SETTLE_STATUS_NOT_FOUND);
-      scripted.deliver("expired", 0, 4_000, scripted.awaitCredit() + 4_000);
-      Conditions.await(() -> scripted.isReleased("expired"));
+    List<Delivery> jobs =
+        LongStream.of(0, 1, Long.MAX_VALUE, Long.MIN_VALUE, -1)
+            .mapToObj(
+                millis ->
+                    FuzzedBroker.delivery("lease of " + millis, Map.of()).toBuilder()
+                        .setLeaseMs(millis)
+                        .setVisibilityTimeoutMs(millis)
+                        .setClientDeadlineMs(millis)
+                        .build())
+            .toList();
+    try (FuzzedBroker fake = new FuzzedBroker();
+        ClientDriver driver = start(language, Map.of("VEZ_ADDR", fake.address()))) {
+      FuzzedBroker.Queue queue = fake.queue("q", Fault.NONE, jobs::stream);
 
-      scripted.answerExtensions(SettleStatus.SETTLE_STATUS_SETTLED);
-      for (long millis : new long[] {0, 1, Long.MAX_VALUE, Long.MIN_VALUE, -1}) {
-        String id = "lease of " + Long.toUnsignedString(millis);
-        scripted.deliver(id, millis, millis, millis);
+      driver.consume("q", jobs.size());
 
-        Conditions.await(() -> scripted.isAcked(id) || scripted.isReleased(id));
-        assertThat(scripted.extensions(id))
-            .hasSizeBetween(1, 10)
-            .allMatch(duration -> duration >= 1_000 && duration <= 43_200_000);
-      }
-      scripted.deliver("valid", 60_000, 60_000, scripted.awaitCredit() + 60_000);
-      driver.await("finished", "valid");
-      assertThat(driver.events("started")).doesNotContain("expired");
+      Conditions.await("an ack for each job", () -> queue.acks.size() == jobs.size());
+      assertThat(queue.extensions).hasSize(jobs.size());
+      assertThat(queue.extensions.values())
+          .allMatch(millis -> millis >= 1_000 && millis <= 43_200_000);
+      assertThat(queue.traffic().requests()).isLessThan(10 * jobs.size());
     }
   }
 

@@ -111,6 +111,8 @@ abstract class ClientScenarios {
     assertThat(letter.headers().get("vez-failure")).contains("no such file");
     driver.awaitEvents(queue);
     assertThat(driver.events("started").stream().filter("poison"::equals)).hasSize(2);
+    assertThat(driver.awaitOutcomes(letter.id(), "retrying error", "dead error"))
+        .allMatch(error -> error.contains("no such file"));
   }
 
   @ParameterizedTest
@@ -138,23 +140,6 @@ abstract class ClientScenarios {
 
   @ParameterizedTest
   @EnumSource
-  void shouldFinishAJobOnceThatTakesLongerThanItsLease(Language language) throws Exception {
-    String queue =
-        createQueue(
-            NewQueue.named("long-" + language).withVisibilityTimeout(Duration.ofSeconds(1)));
-    ClientDriver driver = driver(language);
-    driver.consume(queue, 2);
-
-    assertThat(driver.publish("single", queue, Map.of("takes_ms", "2500"), List.of("long")))
-        .isEmpty();
-
-    awaitEmpty(driver, queue);
-    assertThat(driver.events("started").stream().filter("long"::equals)).hasSize(1);
-    assertThat(depth(queue + ".dlq")).isZero();
-  }
-
-  @ParameterizedTest
-  @EnumSource
   void shouldFinishItsJobAndLeaveTheOthersOnSigterm(Language language) throws Exception {
     String queue = createQueue(language, "stopped");
     try (ClientDriver driver = start(language)) {
@@ -167,6 +152,7 @@ abstract class ClientScenarios {
 
       assertThat(driver.awaitExit()).isIn(0, TERMINATED);
       assertThat(driver.events("finished")).containsExactly("first");
+      assertThat(driver.events("kind")).as("the outcomes").containsExactly("succeeded");
     }
     assertThat(depth(queue)).isEqualTo(1);
     assertThat(take(queue).attempts()).isZero();
@@ -187,6 +173,7 @@ abstract class ClientScenarios {
 
       assertThat(driver.awaitExit()).isIn(0, TERMINATED);
       driver.awaitStop("endless", "shutdown");
+      assertThat(driver.events("kind")).as("the outcomes").containsExactly("released");
     }
     assertThat(join(root.queueStats(queue)).getInFlight()).isZero();
     assertThat(depth(queue)).isOne();
@@ -268,10 +255,7 @@ abstract class ClientScenarios {
   }
 
   private String createQueue(Language language, String name) {
-    return createQueue(NewQueue.named(name + "-" + language));
-  }
-
-  private String createQueue(NewQueue queue) {
+    NewQueue queue = NewQueue.named(name + "-" + language);
     join(root.createQueue(queue));
     return queue.name();
   }

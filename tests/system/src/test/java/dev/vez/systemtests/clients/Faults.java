@@ -110,7 +110,8 @@ final class Faults {
           ending(
               "ends with " + status.getCode(), exchange -> exchange.close(status, new Metadata())));
     }
-    Message reason = ErrorInfo.newBuilder().setReason("NOT_LEADER").build();
+    Message reason =
+        ErrorInfo.newBuilder().setReason("NOT_LEADER").putMetadata("retryable", "true").build();
     all.add(ofDetails("no reason", details(Any.pack(ErrorInfo.getDefaultInstance()))));
     for (Mutation each : Mutation.allOf(RetryInfo.getDescriptor())) {
       Message delay = each.apply(RetryInfo.getDefaultInstance());

@@ -12,6 +12,7 @@ import dev.vez.protos.vez.v1.Done;
 import dev.vez.protos.vez.v1.JobState;
 import dev.vez.protos.vez.v1.LookupResponse;
 import dev.vez.protos.vez.v1.Nack;
+import dev.vez.protos.vez.v1.NackResult;
 import dev.vez.protos.vez.v1.NewMessage;
 import dev.vez.protos.vez.v1.PublishRequest;
 import dev.vez.protos.vez.v1.PublishResponse;
@@ -233,6 +234,9 @@ final class FuzzedBroker implements AutoCloseable {
     /** The last nack of each job, by its payload. */
     final Map<String, Nack> nacks = new ConcurrentHashMap<>();
 
+    /** The duration of each job's last extension in milliseconds, by its payload. */
+    final Map<String, Long> extensions = new ConcurrentHashMap<>();
+
     private Fault fault;
     private Supplier<Stream<Delivery>> jobs;
     private @Nullable Subscription latest;
@@ -300,6 +304,10 @@ final class FuzzedBroker implements AutoCloseable {
                 settle.getAcksList().stream(), settle.getDoneList().stream().map(Done::getLeaseId))
             .forEach(lease -> queue.acks.add(payloadOf(lease)));
         settle.getNacksList().forEach(nack -> queue.nacks.put(payloadOf(nack.getLeaseId()), nack));
+        settle
+            .getExtendsList()
+            .forEach(
+                each -> queue.extensions.put(payloadOf(each.getLeaseId()), each.getDurationMs()));
         settle.getReleasesList().forEach(this::release);
         int count =
             settle.getAcksCount()
@@ -310,7 +318,9 @@ final class FuzzedBroker implements AutoCloseable {
         response
             .addSettledBuilder()
             .setSequence(settle.getSequence())
-            .addAllResults(Collections.nCopies(count, SettleStatus.SETTLE_STATUS_SETTLED));
+            .addAllResults(Collections.nCopies(count, SettleStatus.SETTLE_STATUS_SETTLED))
+            .addAllNackResults(
+                Collections.nCopies(settle.getNacksCount(), NackResult.NACK_RESULT_POSTPONED));
       }
       respond(queue, response);
     }

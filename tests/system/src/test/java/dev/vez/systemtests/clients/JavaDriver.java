@@ -12,6 +12,7 @@ import dev.vez.client.ClientOptions;
 import dev.vez.client.ConsumeOptions;
 import dev.vez.client.Counts;
 import dev.vez.client.HandlerTester;
+import dev.vez.client.Instrumentation;
 import dev.vez.client.Job;
 import dev.vez.client.JobHandler;
 import dev.vez.client.JobStatus;
@@ -20,6 +21,7 @@ import dev.vez.client.LaneLimits;
 import dev.vez.client.Limits;
 import dev.vez.client.Message;
 import dev.vez.client.OnConflict;
+import dev.vez.client.Outcome;
 import dev.vez.client.Pause;
 import dev.vez.client.Permanent;
 import dev.vez.client.Published;
@@ -51,14 +53,17 @@ import java.time.Instant;
 import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Queue;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -70,6 +75,8 @@ import org.slf4j.event.Level;
 final class JavaDriver {
 
   private static final AtomicInteger STARTED = new AtomicInteger();
+  private static final Queue<byte[]> LEAKED = new ConcurrentLinkedQueue<>();
+  private static final CountDownLatch FAILED = new CountDownLatch(1);
 
   /** What the last publish or batch has returned. Only for the thread that executes commands. */
   private static @Nullable Published lastHandle;
@@ -78,32 +85,51 @@ final class JavaDriver {
 
   /** The job type that all drivers know. */
   @JobType(name = "invoice-v2", queue = "typed", maxAttempts = 2, timeoutSeconds = 2)
-  public record Invoice(String text, Instant at, UUID id, BigDecimal amount) {
+  public record Invoice(String text, Instant at, UUID id, BigDecimal amount, Currency currency) {
 
     static Invoice of(String text) {
       return new Invoice(
           text,
           Instant.parse("2026-01-02T03:04:05Z"),
           UUID.fromString("123e4567-e89b-12d3-a456-426614174000"),
-          new BigDecimal("19.99"));
+          new BigDecimal("19.99"),
+          Currency.EUR);
     }
   }
+
+  /** An enum to which a newer release may add a value. */
+  public enum Currency {
+    EUR
+  }
+
+  /** A job that must never start twice. */
+  @JobType(name = "payment", queue = "typed", maxAttempts = 1)
+  public record Payment() {}
 
   /** The payload of messages that are published as JSON. */
   public record Text(String text) {}
 
-  public static void main(String[] args) throws IOException {
+  public static void main(String[] args) throws InterruptedException {
     Logs.start(Level.WARN, LogFormat.TEXT); // The command line's classes turn logging off.
     VezClient client =
         VezClient.fromEnvironment(
             ClientOptions.DEFAULT
                 .withTimeout(millis(System.getenv(), "DRIVER_TIMEOUT_MS", 30_000))
+                .withInstrumentation(Instrumentation.DEFAULT.withOutcomeHook(JavaDriver::report))
                 .withIdempotency(!"false".equals(System.getenv("DRIVER_IDEMPOTENT"))));
+    Thread.ofPlatform().daemon().start(() -> obey(client));
+    FAILED.await(); // Without a consumer, run() would return at once.
+    try (client) {
+      client.run();
+    }
+  }
+
+  private static void obey(VezClient client) {
     BufferedReader commands =
         new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
-    for (String line = commands.readLine(); line != null; line = commands.readLine()) {
+    for (Iterator<String> lines = commands.lines().iterator(); lines.hasNext(); ) {
       try {
-        execute(client, parse(line));
+        execute(client, parse(lines.next()));
       } catch (IllegalArgumentException invalid) {
         say(Map.of("rejected", "INVALID_ARGUMENT"));
       } catch (VezException | CompletionException failure) {
@@ -165,6 +191,10 @@ final class JavaDriver {
                 .build();
         var found = client.admin().peekMessages(request).getMessagesList();
         say(Map.of("schedules", found.stream().map(PeekedMessage::getUniqueKey).toList()));
+      }
+      case "health" -> {
+        client.health();
+        say(Map.of("health", "OK"));
       }
       case "batch" -> batch(client, queue, command);
       case "lookup" -> lookup(client, queue, command);
@@ -318,8 +348,23 @@ final class JavaDriver {
                 (_, failure) -> {
                   if (failure != null) {
                     say(Map.of("ended", reasonOf(failure)));
+                    FAILED.countDown();
                   }
                 });
+  }
+
+  private static void report(Job job, Outcome outcome) {
+    String error = Objects.toString(outcome.error(), "");
+    say(
+        Map.of(
+            "outcome",
+            job.id(),
+            "kind",
+            outcome.kind().name().toLowerCase(Locale.ROOT),
+            "error",
+            "%.200s".formatted(error),
+            "is_error",
+            outcome.isError()));
   }
 
   private static JobHandler typedRoute() {
@@ -327,7 +372,9 @@ final class JavaDriver {
     var _ =
         new HandlerTester()
             .run(JobHandler.of(Invoice.class, (_, _) -> {}), Message.of(Invoice.of("")));
-    return JobHandler.route(JobHandler.returning(Invoice.class, JavaDriver::handleInvoice));
+    return JobHandler.route(
+        JobHandler.returning(Invoice.class, JavaDriver::handleInvoice),
+        JobHandler.of(Payment.class, (job, _) -> handle(job, "payment", Map.of())));
   }
 
   private static Object handleInvoice(Job job, Invoice invoice) throws InterruptedException {
@@ -373,6 +420,12 @@ final class JavaDriver {
         "run", job.plannedAt().map(at -> job.schedule() + " " + at.getEpochSecond()).orElse(""));
     say(started);
     addEffects(job, name);
+    if (headers.containsKey("leaks_mb")) {
+      LEAKED.add(new byte[Integer.parseInt(headers.get("leaks_mb")) << 20]);
+    }
+    if (headers.containsKey("kills")) {
+      Runtime.getRuntime().halt(128 + 9); // As after SIGKILL.
+    }
     while (STARTED.get() < Integer.parseInt(headers.getOrDefault("together", "0"))) {
       TimeUnit.MILLISECONDS.sleep(10);
     }
@@ -439,15 +492,16 @@ final class JavaDriver {
       };
     }
     Duration duration = millis(headers, "verdict_ms", 0);
+    Exception cause = headers.containsKey("cause") ? new IOException(headers.get("cause")) : null;
     switch (headers.getOrDefault("verdict", "")) {
-      case "retry_after" -> throw new RetryAfter(duration);
+      case "retry_after" -> throw new RetryAfter(duration, cause);
       case "snooze" -> throw new Snooze(duration);
       case "pause" -> throw new Pause(duration, headers.getOrDefault("limit", ""));
       case "permanent" -> throw new Permanent("bad request");
       default -> {}
     }
     if (headers.containsKey("fails")) {
-      throw new IllegalStateException(headers.get("fails"));
+      throw new IllegalStateException(headers.get("fails"), cause);
     }
     switch (headers.getOrDefault("fails_with", "")) {
       case "invalid_text" -> throw new IllegalStateException("Ann " + (char) 0xD83D);

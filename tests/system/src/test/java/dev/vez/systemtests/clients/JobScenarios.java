@@ -7,6 +7,7 @@ import static org.assertj.core.api.InstanceOfAssertFactories.STRING;
 import com.google.protobuf.Struct;
 import dev.vez.client.Job;
 import dev.vez.client.Message;
+import dev.vez.client.Published;
 import dev.vez.ports.runtime.Conditions;
 import dev.vez.protos.vez.v1.MessageState;
 import dev.vez.protos.vez.v1.OverrideRequest;
@@ -121,14 +122,15 @@ abstract class JobScenarios {
     Job sent = suite.root().take(queue.name, 1).getFirst();
     assertThat(sent.headers()).containsEntry("content-type", "application/json");
     assertThat(sent.json(JavaDriver.Text.class).text()).isEqualTo(text);
-    String broken = suite.root().vez().publish(Message.of(queue.name, "{").headers(headers)).id();
+    Published broken =
+        suite.root().vez().publish(Message.of(queue.name, "{").headers(headers).handle(true));
 
     queue.consume(1);
 
     queue.driver.await("finished", text);
-    Job letter = queue.deadLetter();
-    assertThat(letter.id()).isEqualTo(broken);
-    assertThat(letter.attempts()).isOne();
+    queue.driver.await("outcome", broken.id());
+    assertThat(queue.driver.outcomes(broken.id())).containsOnly("postponed");
+    var _ = suite.root().vez().cancel(broken); // It would be offered again for an hour.
   }
 
   // Verdicts
@@ -144,6 +146,23 @@ abstract class JobScenarios {
     PeekedMessage waiting = queue.awaitDelayed();
     assertThat(Duration.ofMillis(waiting.getRemainingMs()).toMinutes()).isBetween(55L, 60L);
     assertThat(waiting.getMessage().getMetadata().getAttempts()).isOne();
+    queue.driver.awaitOutcomes(waiting.getMessage().getId(), "retrying");
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void shouldStoreTheCauseOfAnErrorOrAVerdict(Language language) throws Exception {
+    ScenarioQueue queue = new ScenarioQueue(suite, language, "causes", Map.of("max_attempts", 1));
+    Map<String, String> caused = Map.of("keep_ms", HOUR, "cause", "connection refused");
+    queue.publish("a", with(caused, "unique_key", "error", "fails", "fetch failed"));
+    queue.publish(
+        "b", with(caused, "unique_key", "verdict", "verdict", "retry_after", "verdict_ms", "1"));
+
+    queue.consume(1);
+
+    assertThat(queue.awaitEnd("error").get("error"))
+        .containsSubsequence("fetch failed", "connection refused");
+    assertThat(queue.awaitEnd("verdict").get("error")).contains("connection refused");
   }
 
   @ParameterizedTest
@@ -173,6 +192,7 @@ abstract class JobScenarios {
     PeekedMessage waiting = queue.awaitDelayed();
     assertThat(Duration.ofMillis(waiting.getRemainingMs()).toHours()).isBetween(167L, 168L);
     assertThat(waiting.getMessage().getMetadata().getAttempts()).isZero();
+    queue.driver.awaitOutcomes(waiting.getMessage().getId(), "postponed");
   }
 
   @ParameterizedTest
@@ -319,6 +339,7 @@ abstract class JobScenarios {
     queue.awaitStop("job", "cancelled");
     String failing = queue.publish("failing", Map.of("fails", "for the log"));
     queue.driver.awaitLog("failed", failing);
+    queue.driver.awaitOutcomes(id, "cancelled");
     assertThat(queue.driver.log()).noneMatch(line -> line.contains(id));
   }
 
@@ -383,7 +404,8 @@ abstract class JobScenarios {
     ScenarioQueue queue = new ScenarioQueue(suite, language, "unpublished", Map.of());
     ScenarioQueue other = new ScenarioQueue(suite, language, "large", Map.of());
     Map<String, String> kept = Map.of("keep_ms", HOUR);
-    queue.publish("a", with(kept, "unique_key", "missing", "then", "no-such-queue"));
+    String missing =
+        queue.publish("a", with(kept, "unique_key", "missing", "then", "no-such-queue"));
     queue.publish(
         "b", with(kept, "unique_key", "huge", "then", queue.name, "then_bytes", "5000000"));
     queue.publish(
@@ -401,6 +423,8 @@ abstract class JobScenarios {
         .contains("max_message_bytes");
     assertThat(queue.awaitEnd("large")).containsEntry("state", "SUCCEEDED");
     assertThat(queue.starts()).as("no job is retried").hasSize(3);
+    assertThat(queue.driver.awaitOutcomes(missing, "dead error").getFirst())
+        .contains("no-such-queue");
   }
 
   // Batches

@@ -4,6 +4,7 @@ import static dev.vez.systemtests.clients.ClientDriver.text;
 import static dev.vez.systemtests.server.Answers.join;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.vez.client.Consumer;
 import dev.vez.client.JobStatus;
 import dev.vez.client.Message;
 import dev.vez.client.Published;
@@ -18,15 +19,14 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * What the client of each language must do with job types. The job type of the drivers has a fixed
- * queue, so the scenarios take turns, each with a new queue and a new worker.
+ * What the client of each language must do with job types. The job types of the drivers have a
+ * fixed queue, so the scenarios take turns, each with a new queue and a new worker.
  */
 abstract class JobTypeScenarios {
 
@@ -52,7 +52,7 @@ abstract class JobTypeScenarios {
 
   @ParameterizedTest
   @EnumSource
-  void shouldHandleThePayloadsOfEachClientAndRejectInvalidOnes(Language language) throws Exception {
+  void shouldHandleThePayloadsOfEachClient(Language language) throws Exception {
     try (ClientDriver worker = suite.start(language)) {
       List<String> valid = new ArrayList<>(List.of("newer"));
       publish(
@@ -71,54 +71,45 @@ abstract class JobTypeScenarios {
               .isEmpty();
         }
       }
-      List<Published> invalid =
-          Stream.of(
-                  "secret",
-                  "null",
-                  "[\"secret\"]",
-                  invoice("a").replace("\"a\"", "{\"a\": \"secret\"}"),
-                  invoice("a").replace("2026-01-02T03:04:05Z", "secret"))
-              .map(payload -> publish(TYPE, payload, Map.of()))
-              .toList();
 
-      worker.consumeTyped(1);
+      worker.consumeTyped(QUEUE, 1);
 
-      invalid.forEach(
-          each ->
-              assertThat(awaitDead(each, 1)).startsWith("[invoice-v2] ").doesNotContain("secret"));
       valid.forEach(each -> worker.await("finished", each));
       assertThat(worker.events("started")).isEqualTo(valid);
       assertThat(worker.events("type")).containsOnly(TYPE);
       assertThat(worker.events("invoice")).containsOnly("1767323045 " + ID + " 19.99");
-      assertThat(worker.log()).noneMatch(line -> line.contains("secret"));
     }
   }
 
+  /** The old worker sees each job first, and has ten times as many slots as the new one. */
   @ParameterizedTest
   @EnumSource
-  void shouldSpendTheOnlyAttemptOfEveryJobExceptOneOfAnUnknownType(Language language)
+  void shouldLeaveNewTypesAndValuesToANewWorkerWithoutUsingTheirOnlyAttempt(Language language)
       throws Exception {
-    try (ClientDriver worker = suite.start(language)) {
+    try (ClientDriver old = suite.start(language)) {
       vez().declareQueue(QUEUE, Settings.of().maxAttempts(1));
-      Published unknown = publish("invoice-v3", invoice("unknown"), Map.of());
-      Published untyped = publish("", invoice("untyped"), Map.of());
       Published failing = publish(TYPE, invoice("failing"), Map.of("fails", "no"));
+      List<Published> newer = new ArrayList<>();
+      for (int i = 0; i < 3; i++) {
+        newer.add(publish("report", "{}", Map.of()));
+        newer.add(publish(TYPE, invoice("dollars").replace("EUR", "USD"), Map.of()));
+      }
 
-      worker.consumeTyped(1);
+      old.consumeTyped(QUEUE, 10);
 
-      assertThat(awaitDead(untyped, 1)).contains("type");
       assertThat(awaitDead(failing, 1)).startsWith("[invoice-v2] ");
-      worker.awaitLog("cannot raise", TYPE);
-      worker.awaitLog("unknown job type", "invoice-v3");
-      Conditions.await(
-          "a snooze",
-          () ->
-              List.of(JobStatus.State.SCHEDULED, JobStatus.State.RETRYING)
-                  .contains(vez().lookup(unknown).state()));
-      assertThat(vez().lookup(unknown).attempts()).isZero();
-      worker.await("started", "failing");
-      assertThat(worker.events("started")).containsExactly("failing");
-      assertThat(lastAttempts(worker, "failing")).containsExactly(true);
+      old.awaitLog("cannot raise", TYPE);
+      old.awaitLog("unknown job type", "report");
+      newer.forEach(each -> old.await("outcome", each.id()));
+
+      try (Consumer _ = vez().consume(QUEUE, 1, job -> assertThat(job.attempts()).isZero())) {
+        assertThat(newer)
+            .map(each -> vez().lookup(each, ClientDriver.LIMIT).state())
+            .containsOnly(JobStatus.State.SUCCEEDED);
+      }
+      assertThat(newer).flatMap(each -> old.outcomes(each.id())).containsOnly("postponed");
+      assertThat(old.events("started")).containsExactly("failing");
+      assertThat(lastAttempts(old, "failing")).containsExactly(true);
     }
   }
 
@@ -134,7 +125,7 @@ abstract class JobTypeScenarios {
       Published retrying =
           publish(TYPE, invoice("retrying"), Map.of("verdict", "retry_after", "verdict_ms", "1"));
 
-      worker.consumeTyped(4);
+      worker.consumeTyped(QUEUE, 4);
 
       assertThat(awaitDead(failing, 2)).startsWith("[invoice-v2] ").contains("no paper");
       awaitDead(retrying, 2);
@@ -148,7 +139,7 @@ abstract class JobTypeScenarios {
     }
   }
 
-  /** Fails one attempt of this many jobs, as a worker that crashes would. */
+  /** Fails one attempt of this many jobs, as another worker would. */
   private void failAttempts(int jobs) {
     ReceiveRequest request =
         ReceiveRequest.newBuilder().setQueue(QUEUE).setMaxMessages(1).setWaitMs(20_000).build();
@@ -175,16 +166,17 @@ abstract class JobTypeScenarios {
         .toList();
   }
 
-  private static String invoice(String text) {
+  /** Returns a valid payload of the type {@code invoice-v2}. */
+  static String invoice(String text) {
     return """
-    {"text": "%s", "at": "2026-01-02T03:04:05Z", "id": "%s", "amount": "19.99"}
+    {"text": "%s", "at": "2026-01-02T03:04:05Z", "id": "%s", "amount": "19.99", "currency": "EUR"}
     """
         .formatted(text, ID);
   }
 
   private Published publish(String type, String payload, Map<String, String> headers) {
-    Message message = Message.of(QUEUE, payload).headers(headers).keep(Duration.ofHours(1));
-    return vez().publish(type.isEmpty() ? message : message.type(type));
+    return vez()
+        .publish(Message.of(QUEUE, payload).type(type).headers(headers).keep(Duration.ofHours(1)));
   }
 
   private VezClient vez() {

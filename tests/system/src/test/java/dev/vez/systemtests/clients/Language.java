@@ -97,8 +97,9 @@ enum Language {
     assumeTrue(isAvailable(), "requires " + requirement + ", and this language in vez.languages");
   }
 
-  /** Returns the command that starts the driver with the client of a release. */
+  /** Returns the command that starts the driver with a release's client, or skips the test. */
   synchronized List<String> command(Release release) throws IOException, InterruptedException {
+    assumeAvailable();
     List<String> command = COMMANDS.get(List.of(this, release));
     if (command == null) {
       command = prepare(release);

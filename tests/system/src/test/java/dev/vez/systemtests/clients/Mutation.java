@@ -22,6 +22,7 @@ record Mutation(String name, Consumer<Message.Builder> change) {
       Failure.newBuilder()
           .setCode(Status.Code.RESOURCE_EXHAUSTED.value())
           .setReason("LIMIT_REACHED")
+          .setRetryable(true)
           .setMessage("a limit is reached")
           .build();
 

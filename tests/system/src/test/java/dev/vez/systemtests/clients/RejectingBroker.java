@@ -24,10 +24,12 @@ import java.util.concurrent.atomic.AtomicBoolean;
 /** Accepts all messages, except for the first attempt of one. */
 final class RejectingBroker implements AutoCloseable {
 
-  private static final Failure LIMIT_REACHED =
+  /** No client knows this reason. */
+  private static final Failure RETRYABLE =
       Failure.newBuilder()
           .setCode(Status.Code.RESOURCE_EXHAUSTED.value())
-          .setReason("LIMIT_REACHED")
+          .setReason("REASON_OF_A_NEWER_BROKER")
+          .setRetryable(true)
           .build();
 
   private static final PublishResponse WRONG_GROUP =
@@ -35,7 +37,8 @@ final class RejectingBroker implements AutoCloseable {
           .setFailure(
               Failure.newBuilder()
                   .setCode(Status.Code.UNAVAILABLE.value())
-                  .setReason("WRONG_GROUP"))
+                  .setReason("WRONG_GROUP")
+                  .setRetryable(true))
           .build();
 
   /** Whether the next stream rejects all its requests with WRONG_GROUP. */
@@ -96,7 +99,7 @@ final class RejectingBroker implements AutoCloseable {
       boolean isChosen = message.getPayload().toStringUtf8().equals(rejected);
       response.addResults(
           isChosen && attempts.isEmpty()
-              ? PublishResult.newBuilder().setFailure(LIMIT_REACHED)
+              ? PublishResult.newBuilder().setFailure(RETRYABLE)
               : PublishResult.newBuilder()
                   .setStatus(PublishStatus.PUBLISH_STATUS_CREATED)
                   .setMessageId(UUID.randomUUID().toString()));
