@@ -264,6 +264,11 @@ func (c *consumer) awaitRequest(stream *stream) (*proto.SubscribeRequest, []*wor
 
 // Actions
 
+func (c *consumer) AllowsOneAttempt(jobType string) bool {
+	_, isSingle := singleAttemptTypes.Load(jobType)
+	return isSingle
+}
+
 func (c *consumer) Connect(delay worker.Micros) {
 	go c.subscribe(time.Duration(delay/2+rand.N(delay/2)) * time.Microsecond)
 }

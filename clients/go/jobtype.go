@@ -10,6 +10,7 @@ import (
 	"math"
 	"reflect"
 	"slices"
+	"sync"
 	"time"
 )
 
@@ -52,6 +53,9 @@ func (t JobType[T]) Handler(handler func(ctx context.Context, job *Job, payload 
 	if handler == nil {
 		return Route(nil)
 	}
+	if t.MaxAttempts == 1 {
+		singleAttemptTypes.Store(t.Name, nil)
+	}
 	run := func(ctx context.Context, job *Job) error {
 		job.own().hasKnownType.Store(true)
 		payload, err := t.decode(job.Payload)
@@ -77,6 +81,9 @@ func (t JobType[T]) Handler(handler func(ctx context.Context, job *Job, payload 
 	}
 	return &route{map[string]Handler{t.Name: HandlerFunc(run)}, map[string]string{t.Name: t.Queue}, t.check()}
 }
+
+// The names of all handled types with one attempt. A worker must know them in advance, however their handlers are wrapped.
+var singleAttemptTypes sync.Map
 
 // limitAttempts returns whether this is the type's last attempt, or Permanent if the job must not start.
 func (t JobType[T]) limitAttempts(job *Job) (isLast bool, _ error) {

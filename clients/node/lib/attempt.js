@@ -28,6 +28,7 @@ class Attempt {
   execution; // The shell's own data about the job.
   state = State.PREFETCHED;
   arrivalTick = 0;
+  needsClaim = false; // Whether it must not start before the broker has confirmed an extension.
   startedAt = 0; // When it was handed to the shell, and then when its handler was called.
   hasBegun = false; // Whether its handler has been called.
   timeoutAt = Infinity;
@@ -102,8 +103,8 @@ class Attempt {
 
   /** Whether it matters that the broker knows exactly if this job was running when its worker was lost. */
   get mustReportStart() {
-    const { lastAttempt, losses, message } = this.delivery;
-    return lastAttempt || losses > 0 || message.metadata.attempts > 0;
+    const { lastAttempt, message } = this.delivery;
+    return this.needsClaim || lastAttempt || message.metadata.attempts > 0;
   }
 
   /** Whether its ack publishes messages or stores a result. */

@@ -9,6 +9,7 @@ const { Execution } = require('./execution.js');
 const { labelOf, noticeOf } = require('./notices.js');
 const { Reporter } = require('./outcomes.js');
 const { TICK, WorkerStateMachine } = require('./state-machine.js');
+const { singleAttemptTypes } = require('./type-limits.js');
 
 /** The option of `consume` with which `drain` turns prefetching off. */
 const NO_PREFETCH = Symbol('no prefetch');
@@ -79,6 +80,7 @@ class Consumer {
 
   #actions() {
     return {
+      allowsOneAttempt: (type) => singleAttemptTypes.has(type),
       connect: (delay) => {
         if (this.#streamError.code !== 'NOT_FOUND') {
           this.#nodes.failOver(this.#stream);

@@ -3,7 +3,7 @@
 
 const { dispatcher } = require('./job-router.js');
 const { INHERITED, Message, OPTIONS, checkOptions, labelAsJson } = require('./message.js');
-const { LIMITS } = require('./type-limits.js');
+const { LIMITS, singleAttemptTypes } = require('./type-limits.js');
 const validate = require('./validate.js');
 const { Decline } = require('./verdicts.js');
 
@@ -99,6 +99,9 @@ const jobType = (name, definition, ...rest) => {
       timeoutMs === undefined ? undefined : validate.number('timeoutMs', timeoutMs, 1, validate.DURATION_MS_MAX),
     warned: new Set(),
   };
+  if (limits.maxAttempts === 1) {
+    singleAttemptTypes.add(name);
+  }
 
   const message = (payload, options = {}, ...extra) => {
     validate.noMore('message(payload, options)', extra);

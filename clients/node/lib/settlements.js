@@ -17,6 +17,7 @@ const LATE_ACKS_MAX = 1_000;
 
 // For the job's type and the state machine's own errors.
 const NACK_BYTES = 1_536;
+const REJECTION_BYTES = 4_200;
 
 const INVALID_ARGUMENT = 3;
 const TEMPORARY_CODES = [8, 14]; // RESOURCE_EXHAUSTED and UNAVAILABLE.
@@ -103,7 +104,8 @@ class Settlements {
   #reject(attempt, { used, workedMs }, why) {
     attempt.rejection = `cannot publish the job's messages or store its result: ${why.slice(0, 1_024)}`;
     const nack = { error: attempt.rejection, verdict: { permanent: {} }, used, workedMs };
-    this.nack(attempt, nack, REQUEST_BYTES); // It is sent alone, so its size need not be known.
+    // With a report of usage, it is sent alone, so that its size need not be known.
+    this.nack(attempt, nack, Object.keys(used ?? {}).length > 0 ? REQUEST_BYTES : REJECTION_BYTES);
   }
 
   #queue(attempt, ack, nack, size) {

@@ -67,7 +67,6 @@ class WorkerStateMachine {
   #isQueueMissing = false; // Whether that was logged since then.
   #backoff = BACKOFF_MIN;
   #isBlocked = false; // Whether the shell does not get to call handlers.
-  #hasSingleAttemptType = false;
   #isDraining = false;
   #stopAt = Infinity; // When handlers get the stop signal.
   #endAt = Infinity; // When answers are given up.
@@ -236,6 +235,9 @@ class WorkerStateMachine {
       }
       const attempt = new Attempt(delivery, now);
       attempt.arrivalTick = this.#ticks;
+      // A report of the start could be lost with the worker or the leader, but an extension is durable.
+      const isSingle = delivery.maxAttempts === 1 || this.#shell.allowsOneAttempt(delivery.message.type);
+      attempt.needsClaim = isSingle || delivery.losses > 0;
       this.#attempts.set(attempt.id, attempt);
       this.#prefetched.push(attempt);
     }
@@ -264,7 +266,7 @@ class WorkerStateMachine {
    */
   #maySkipReport(attempt) {
     const { jobTime } = this.#window;
-    const mustReport = attempt.mustReportStart || this.#mustReportNext || this.#hasSingleAttemptType;
+    const mustReport = attempt.mustReportStart || this.#mustReportNext;
     return this.#starts >= this.#options.reportedStarts && jobTime > 0 && jobTime < SHORT_JOB && !mustReport;
   }
 
@@ -274,7 +276,17 @@ class WorkerStateMachine {
     this.#starts++;
     this.#startedTick = this.#ticks;
     this.#mustReportNext = attempt.mustReportStart; // So that its ack is sent before another job can crash.
-    this.#start(attempt, now);
+    if (attempt.needsClaim) {
+      this.#confirm(attempt, now);
+    } else {
+      this.#start(attempt, now);
+    }
+  }
+
+  #confirm(attempt, now) {
+    attempt.state = State.CONFIRMING;
+    attempt.confirmed(now.micros); // The broker gets one visibility timeout to answer.
+    this.#outbound.extend(attempt);
   }
 
   #start(attempt, now) {
@@ -284,7 +296,7 @@ class WorkerStateMachine {
   }
 
   #resume(attempt, now) {
-    if (attempt.state === State.CONFIRMING && attempt.mayStart(now)) {
+    if (attempt.state === State.CONFIRMING && !attempt.needsClaim && attempt.mayStart(now)) {
       this.#start(attempt, now);
     }
   }
@@ -295,9 +307,7 @@ class WorkerStateMachine {
       return false;
     }
     if (!attempt.mayStart(now)) {
-      attempt.state = State.CONFIRMING;
-      attempt.confirmed(now.micros); // The broker gets one visibility timeout to answer.
-      this.#outbound.extend(attempt);
+      this.#confirm(attempt, now);
       this.#releasePrefetched(); // Each would need a round trip too, while newer ones grow as old.
       return false;
     }
@@ -325,7 +335,6 @@ class WorkerStateMachine {
     if (attempt.hasSlot) {
       attempt.limitTime(timeoutMs);
       attempt.isLastOfType ||= isLastAttempt;
-      this.#hasSingleAttemptType ||= isLastAttempt && attempt.delivery.message.metadata.attempts === 0;
     }
   }
 
@@ -429,6 +438,7 @@ class WorkerStateMachine {
     } else if (status !== 'SETTLE_STATUS_FAILED') {
       attempt.confirmed(now.micros);
       attempt.startByMs = sentAt.wallMs + attempt.visibilityMs; // The answer may have waited unread.
+      attempt.needsClaim = false;
       this.#resume(attempt, now);
     }
   }

@@ -6,6 +6,9 @@ const { Permanent } = require('./verdicts.js');
 /** The key under which a job has its TypeLimits. Copies of the job keep it, so a wrapped typed handler still finds it. */
 const LIMITS = Symbol.for('vez-client.limits');
 
+/** The names of all types with one attempt. A worker must know them in advance, however their handlers are wrapped. */
+const singleAttemptTypes = new Set();
+
 /** The limits of one delivery: those of the queue, until a typed handler lowers them. */
 class TypeLimits {
   #delivery;
@@ -49,4 +52,4 @@ class TypeLimits {
   }
 }
 
-module.exports = { LIMITS, TypeLimits };
+module.exports = { LIMITS, singleAttemptTypes, TypeLimits };

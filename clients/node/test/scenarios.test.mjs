@@ -41,6 +41,7 @@ const deliveryOf = (lease, { type = '', attempts = 0, losses = 0, visibility = '
     timestamps: { publishedAt: { seconds: 0, nanos: 0 } },
   },
   losses: Number(losses),
+  maxAttempts: Number(options.max_attempts ?? 0),
   leaseMs: millis(visibility),
   visibilityTimeoutMs: millis(visibility),
   clientDeadlineMs: now.wallMs + millis(visibility) - millis(options.age),
@@ -88,6 +89,7 @@ const play = ([header, ...lines]) => {
     actions.push(joined([action, names.get(attempt), ...words]));
   };
   const shell = {
+    allowsOneAttempt: (type) => type === 'once',
     connect: (delay) => act(`connect ${delay / 1_000}ms`),
     disconnect: () => act('disconnect'),
     halfClose: () => act('half_close'),

@@ -92,7 +92,7 @@ class Scenario:
     def deliver(self, delivery, lease, options):
         delivery.message.id, delivery.message.type = lease.partition("#")[0], options.get("type", "")
         delivery.message.metadata.attempts = int(options.get("attempts", 0))
-        delivery.losses = int(options.get("losses", 0))
+        delivery.losses, delivery.max_attempts = int(options.get("losses", 0)), int(options.get("max_attempts", 0))
         delivery.lease_ms = delivery.visibility_timeout_ms = micros(options.get("visibility", "30s")) // 1000
         delivery.client_deadline_ms = self.now.wall_ms + delivery.lease_ms - micros(options.get("age", "0s")) // 1000
         delivery.timeout_ms = micros(options.get("timeout", "0s")) // 1000
@@ -151,6 +151,9 @@ class Scenario:
         self.actions.append(" ".join(filter(None, [action, name, *words])))
 
     # The actions
+
+    def allows_one_attempt(self, job_type):
+        return job_type == "once"
 
     def connect(self, delay):
         self.act("connect", None, f"{delay // 1000}ms")

@@ -34,6 +34,9 @@ Failure = Literal["rejected", "too_many_abandoned"]
 class Shell(Protocol):
     """Carries out the state machine's actions. No method may block, or call the state machine or the application."""
 
+    def allows_one_attempt(self, job_type: str) -> bool:
+        """Whether the application has limited a job type to one attempt."""
+
     def connect(self, delay: int) -> None:
         """Opens a stream after half to all of the delay, chosen at random. Answer with `opened` or `closed`."""
 

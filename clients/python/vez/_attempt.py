@@ -47,6 +47,7 @@ class Attempt:
 
     state = State.PREFETCHED
     arrival_tick = 0
+    needs_claim = False  # Whether it must not start before the broker has confirmed an extension.
     started_at = 0  # When it was handed to the shell, and then when its handler was called.
     has_begun = False  # Whether its handler has been called.
     timeout_at = NEVER
@@ -114,7 +115,7 @@ class Attempt:
     def must_report_start(self) -> bool:
         """Whether it matters that the broker knows exactly if this job was running when its worker was lost."""
         delivery = self.delivery
-        return bool(delivery.last_attempt or delivery.losses or delivery.message.metadata.attempts)
+        return bool(self.needs_claim or delivery.last_attempt or delivery.message.metadata.attempts)
 
     @property
     def is_acked(self) -> bool:

@@ -19,6 +19,7 @@ from ._attempt import NEVER, SECOND, Attempt, Now, StopReason
 from ._errors import VezError
 from ._execution import Execution
 from ._handler import HandlerResult
+from ._job_type import single_attempt_types
 from ._nodes import Nodes
 from ._outcomes import Outcome, OutcomeHook, Reporter
 from ._proto import service_pb2
@@ -275,6 +276,9 @@ class Shell:
                         self._news.wait()
 
     # Actions, which the state machine calls under the lock
+
+    def allows_one_attempt(self, job_type: str) -> bool:
+        return job_type in single_attempt_types
 
     def connect(self, delay: int) -> None:
         self._connect_delay = random.uniform(0.5, 1) * delay / SECOND

@@ -21,6 +21,9 @@ from ._status import Counts, counts_of, time_of
 _MESSAGES_MAX = 1_024
 _PROGRESS_BYTES_MAX = 1_024
 
+# The start of the year 9999. A datetime cannot be much later.
+_TIME_MS_MAX = 253_370_764_800_000
+
 # Leaves room for the fields of `Effects.envelope`.
 _ENVELOPED_BYTES_MAX = 800
 
@@ -283,7 +286,7 @@ def job_of(delivery: service_pb2.Delivery, signal: StopSignal) -> Job:
         is_last_attempt=delivery.last_attempt,
         published_at=message.timestamps.published_at.ToDatetime(timezone.utc),
         schedule=delivery.run.schedule,
-        planned_at=time_of(delivery.run.planned_ms),
+        planned_at=time_of(min(delivery.run.planned_ms, _TIME_MS_MAX)),
         used={},
         _requested_tenant=message.tenant,
         _signal=signal,

@@ -17,6 +17,9 @@ if TYPE_CHECKING:
 
 _LOG = logging.getLogger("vez")
 
+# The names of all types with max_attempts=1. A worker must know them in advance, however their handlers are wrapped.
+single_attempt_types: set[str] = set()
+
 _Payload = TypeVar("_Payload")
 _Result = TypeVar("_Result")
 
@@ -64,6 +67,8 @@ class JobType(Generic[_Payload]):
         self._build(b"", {"unique_key": "any"})  # Validates the defaults, some of which require a key.
         self._codec = DictCodec() if payload is dict else PydanticCodec(payload)
         self._has_warned = False
+        if self._max_attempts == 1:
+            single_attempt_types.add(self.name)
 
     def message(self, payload: _Payload, **options: Unpack[MessageOptions]) -> Message:
         """Returns a message of this type. Its options replace the defaults, except that headers and limits are merged.

@@ -20,6 +20,7 @@ _LATE_ACKS_MAX = 1_000
 
 # For the job's type and the state machine's own errors.
 _NACK_BYTES = 1_536
+_REJECTION_BYTES = 4_200
 
 _INVALID_ARGUMENT = 3
 _TEMPORARY_CODES = {8, 14}  # RESOURCE_EXHAUSTED and UNAVAILABLE.
@@ -78,7 +79,8 @@ class Settlements:
         nack = pb.Nack(error=attempt.rejection, permanent=pb.Permanent(), used=ack.used)
         if ack.worked_ms:
             nack.worked_ms = ack.worked_ms
-        self.nack(attempt, nack, REQUEST_BYTES)  # It is sent alone, so its size need not be known.
+        # With a report of usage, it is sent alone, so that its size need not be known.
+        self.nack(attempt, nack, REQUEST_BYTES if ack.used else _REJECTION_BYTES)
 
     def _queue(self, attempt: Attempt, settlement: Settlement, size: int) -> None:
         if attempt.state is State.SETTLING:  # It replaces one that has failed.

@@ -81,7 +81,6 @@ class WorkerStateMachine:
         self._is_queue_missing = False  # Whether that was logged since then.
         self._backoff = _BACKOFF_MIN
         self._is_blocked = False  # Whether the shell does not get to call handlers.
-        self._has_single_attempt_type = False
         self._stop_at = self._end_at = NEVER  # When handlers get the stop signal, and when answers are given up.
         self._failure: Failure | None = None
         self.is_draining = self.has_ended = False
@@ -218,6 +217,9 @@ class WorkerStateMachine:
                 self._prefetched.remove(before)
             attempt = self._attempts[delivery.message.id] = Attempt(delivery, now)
             attempt.arrival_tick = self._ticks
+            # A report of the start could be lost with the worker or the leader, but an extension is durable.
+            is_single = delivery.max_attempts == 1 or self._shell.allows_one_attempt(delivery.message.type)
+            attempt.needs_claim = is_single or delivery.losses > 0
             self._prefetched.append(attempt)
 
     @property
@@ -241,7 +243,7 @@ class WorkerStateMachine:
         return (
             self._starts >= self._options.reported_starts
             and 0 < self._window.job_time < _SHORT_JOB
-            and not (attempt.must_report_start or self._must_report_next or self._has_single_attempt_type)
+            and not (attempt.must_report_start or self._must_report_next)
         )
 
     def _start_next(self, now: Now) -> None:
@@ -250,14 +252,22 @@ class WorkerStateMachine:
         self._starts += 1
         self._started_tick = self._ticks
         self._must_report_next = attempt.must_report_start  # So that its ack is sent before another job can crash.
-        self._start(attempt, now)
+        if attempt.needs_claim:
+            self._confirm(attempt, now)
+        else:
+            self._start(attempt, now)
+
+    def _confirm(self, attempt: Attempt, now: Now) -> None:
+        attempt.state = State.CONFIRMING
+        attempt.confirmed(now.micros)  # The broker gets one visibility timeout to answer.
+        self._outbound.extend(attempt)
 
     def _start(self, attempt: Attempt, now: Now) -> None:
         attempt.state, attempt.started_at = State.STARTING, now.micros
         self._shell.start(attempt)
 
     def _resume(self, attempt: Attempt, now: Now) -> None:
-        if attempt.state is State.CONFIRMING and attempt.may_start(now):
+        if attempt.state is State.CONFIRMING and not attempt.needs_claim and attempt.may_start(now):
             self._start(attempt, now)
 
     def begin(self, attempt: Attempt, now: Now) -> bool:
@@ -265,9 +275,7 @@ class WorkerStateMachine:
         if attempt.state is not State.STARTING:
             return False
         if not attempt.may_start(now):
-            attempt.state = State.CONFIRMING
-            attempt.confirmed(now.micros)  # The broker gets one visibility timeout to answer.
-            self._outbound.extend(attempt)
+            self._confirm(attempt, now)
             self._release_prefetched()  # Each would need a round trip too, while newer ones grow as old.
             return False
         attempt.state, attempt.started_at, attempt.has_begun = State.RUNNING, now.micros, True
@@ -289,7 +297,6 @@ class WorkerStateMachine:
         if attempt.has_slot:
             attempt.limit_time(timeout_ms)
             attempt.is_last_of_type |= is_last_attempt
-            self._has_single_attempt_type |= is_last_attempt and not attempt.delivery.message.metadata.attempts
 
     def progress(self, attempt: Attempt, value: bytes) -> None:
         if attempt.has_slot:
@@ -370,6 +377,7 @@ class WorkerStateMachine:
                 self._stop(attempt, "cancelled", now)
             else:
                 attempt.start_by_ms = sent_at.wall_ms + attempt.visibility_ms  # The answer may have waited unread.
+                attempt.needs_claim = False
                 self._resume(attempt, now)
 
     # Time

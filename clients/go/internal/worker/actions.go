@@ -60,6 +60,9 @@ const (
 
 // Shell carries out the state machine's actions. No method may block, or call the state machine or the application.
 type Shell interface {
+	// AllowsOneAttempt reports whether the application has limited a job type to one attempt.
+	AllowsOneAttempt(jobType string) bool
+
 	// Connect opens a stream after half to all of the delay, chosen at random. Answer with Opened or Closed.
 	Connect(delay Micros)
 

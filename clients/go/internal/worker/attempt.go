@@ -61,6 +61,7 @@ type Attempt struct {
 	state        state
 	slot         *list.Element // Its place in StateMachine.slots.
 	arrivalTick  int
+	needsClaim   bool   // Whether it must not start before the broker has confirmed an extension.
 	startedAt    Micros // When it was handed to the shell, and then when its handler was called.
 	hasBegun     bool   // Whether its handler has been called.
 	timeoutAt    Micros
@@ -152,7 +153,7 @@ func (a *Attempt) isRetry() bool {
 
 // mustReportStart returns whether it matters that the broker knows exactly if this job was running when its worker was lost.
 func (a *Attempt) mustReportStart() bool {
-	return a.Delivery.LastAttempt || a.Delivery.Losses != 0 || a.isRetry()
+	return a.needsClaim || a.Delivery.LastAttempt || a.isRetry()
 }
 
 func (a *Attempt) isAcked() bool {

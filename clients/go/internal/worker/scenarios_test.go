@@ -193,6 +193,7 @@ func (s *scenario) delivery(lease string, given options) *proto.Delivery {
 		LeaseId: []byte(lease), LeaseMs: leaseMs, VisibilityTimeoutMs: leaseMs,
 		ClientDeadlineMs: uint64(s.now.WallMs) + leaseMs - millis(given["age"]),
 		TimeoutMs:        millis(given["timeout"]), Losses: uint32(number(given["losses"])),
+		MaxAttempts: uint32(number(given["max_attempts"])),
 		LastAttempt: given.has("last"), Timed: given.has("timed"), KeepsResult: given.has("keep"),
 	}
 }
@@ -278,6 +279,7 @@ func (s *scenario) act(action string, attempt *Attempt, words ...string) {
 	s.actions = append(s.actions, join(" ", action, s.names[attempt], join(" ", words...)))
 }
 
+func (s *scenario) AllowsOneAttempt(jobType string) bool    { return jobType == "once" }
 func (s *scenario) Connect(delay Micros)                    { s.act("connect", nil, fmt.Sprint(delay/millisecond, "ms")) }
 func (s *scenario) Disconnect()                             { s.act("disconnect", nil) }
 func (s *scenario) HalfClose()                              { s.act("half_close", nil) }

@@ -23,7 +23,8 @@ const (
 	lateAcksMax = 1_000
 
 	// For the job's type and the state machine's own errors.
-	nackBytes = 1_536
+	nackBytes      = 1_536
+	rejectionBytes = 4_200
 
 	statusFailed    = proto.SettleStatus_SETTLE_STATUS_FAILED
 	statusCancelled = proto.SettleStatus_SETTLE_STATUS_CANCELLED
@@ -96,7 +97,11 @@ func (s *settlements) reject(attempt *Attempt, ack *proto.Done, why string) {
 	attempt.Rejection = "cannot publish the job's messages or store its result: " + prefix(why, 1_024)
 	nack := &proto.Nack{Error: attempt.Rejection, Used: ack.Used, WorkedMs: ack.WorkedMs}
 	makePermanent(nack)
-	s.nack(attempt, nack, requestBytes) // It is sent alone, so its size need not be known.
+	size := rejectionBytes
+	if len(ack.Used) > 0 {
+		size = requestBytes // It is sent alone, so its size need not be known.
+	}
+	s.nack(attempt, nack, size)
 }
 
 func (s *settlements) queue(attempt *Attempt, settlement Settlement, size int) {

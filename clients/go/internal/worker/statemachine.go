@@ -86,8 +86,7 @@ type StateMachine struct {
 	declinedTypes                  map[string]bool // Those that were logged since remindedAt.
 	isQueueMissing                 bool            // Whether that was logged since then.
 	backoff                        Micros
-	isBlocked                      bool // Whether the shell does not get to call handlers.
-	hasSingleAttemptType           bool
+	isBlocked                      bool   // Whether the shell does not get to call handlers.
 	stopAt, endAt                  Micros // When handlers get the stop signal, and when answers are given up.
 
 	// The stream
@@ -284,6 +283,8 @@ func (m *StateMachine) delivered(delivery *proto.Delivery, now Now) {
 		}
 		attempt := newAttempt(delivery, now)
 		attempt.arrivalTick = m.ticks
+		// A report of the start could be lost with the worker or the leader, but an extension is durable.
+		attempt.needsClaim = delivery.MaxAttempts == 1 || m.shell.AllowsOneAttempt(delivery.Message.GetType()) || delivery.Losses > 0
 		m.attempts[attempt.id], m.prefetched = attempt, append(m.prefetched, attempt)
 	}
 }
@@ -318,7 +319,7 @@ func (m *StateMachine) proceed(now Now) {
 // same job, because a new stream reports its first starts, and because a job with a loss is reported.
 func (m *StateMachine) maySkipReport(attempt *Attempt) bool {
 	return m.starts >= m.options.ReportedStarts && 0 < m.window.jobTime && m.window.jobTime < shortJob &&
-		!(attempt.mustReportStart() || m.mustReportNext || m.hasSingleAttemptType)
+		!(attempt.mustReportStart() || m.mustReportNext)
 }
 
 func (m *StateMachine) startNext(now Now) {
@@ -327,7 +328,17 @@ func (m *StateMachine) startNext(now Now) {
 	m.starts++
 	m.startedTick = m.ticks
 	m.mustReportNext = attempt.mustReportStart() // So that its ack is sent before another job can crash.
-	m.start(attempt, now)
+	if attempt.needsClaim {
+		m.confirm(attempt, now)
+	} else {
+		m.start(attempt, now)
+	}
+}
+
+func (m *StateMachine) confirm(attempt *Attempt, now Now) {
+	attempt.state = confirming
+	attempt.confirmed(now.Micros) // The broker gets one visibility timeout to answer.
+	m.outbound.extend(attempt)
 }
 
 func (m *StateMachine) start(attempt *Attempt, now Now) {
@@ -336,7 +347,7 @@ func (m *StateMachine) start(attempt *Attempt, now Now) {
 }
 
 func (m *StateMachine) resume(attempt *Attempt, now Now) {
-	if attempt.state == confirming && attempt.mayStart(now) {
+	if attempt.state == confirming && !attempt.needsClaim && attempt.mayStart(now) {
 		m.start(attempt, now)
 	}
 }
@@ -347,9 +358,7 @@ func (m *StateMachine) Begin(attempt *Attempt, now Now) bool {
 		return false
 	}
 	if !attempt.mayStart(now) {
-		attempt.state = confirming
-		attempt.confirmed(now.Micros) // The broker gets one visibility timeout to answer.
-		m.outbound.extend(attempt)
+		m.confirm(attempt, now)
 		m.releasePrefetched(nil) // Each would need a round trip too, while newer ones grow as old.
 		return false
 	}
@@ -376,7 +385,6 @@ func (m *StateMachine) Limit(attempt *Attempt, timeoutMs uint64, isLastAttempt b
 	if attempt.HasSlot() {
 		attempt.limitTime(timeoutMs)
 		attempt.isLastOfType = attempt.isLastOfType || isLastAttempt
-		m.hasSingleAttemptType = m.hasSingleAttemptType || isLastAttempt && !attempt.isRetry()
 	}
 }
 
@@ -503,6 +511,7 @@ func (m *StateMachine) extensionAnswered(attempt *Attempt, status proto.SettleSt
 	case status != statusFailed:
 		attempt.confirmed(now.Micros)
 		attempt.startByMs = sentAt.WallMs + attempt.visibilityMs // The answer may have waited unread.
+		attempt.needsClaim = false
 		m.resume(attempt, now)
 	}
 }

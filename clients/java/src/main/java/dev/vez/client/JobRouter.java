@@ -2,6 +2,7 @@ package dev.vez.client;
 
 import dev.vez.client.internal.Arguments;
 import dev.vez.client.internal.Warnings;
+import dev.vez.client.internal.worker.SingleAttemptTypes;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -18,6 +19,9 @@ final class JobRouter implements JobHandler {
 
   JobRouter(JobType type, JobHandler handler) {
     entries.put(type.name(), new Entry(type, handler, new AtomicBoolean()));
+    if (type.maxAttempts() == 1) {
+      SingleAttemptTypes.add(type.name());
+    }
   }
 
   JobRouter(List<JobHandler> handlers) {

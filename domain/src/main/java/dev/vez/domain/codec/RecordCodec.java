@@ -238,6 +238,7 @@ public final class RecordCodec {
         out.number(7, r.deadlineMicros()).number(10, numberOf(r.state()));
         out.number(12, r.startMicros()).number(14, r.chargedMicros());
         out.number(16, numberOf(r.fate())).number(18, r.stopMicros(), LeaseRecord.NOT_STOPPED);
+        out.flag(20, r.isClaimed());
       }
       case DelayedMessageRecord r -> {
         int message = out.begin(2);
@@ -363,7 +364,8 @@ public final class RecordCodec {
             in.number(12),
             in.number(14),
             in.constant(16, LeaseRecord.Fate.values(), RecordCodec::numberOf),
-            in.number(18, LeaseRecord.NOT_STOPPED));
+            in.number(18, LeaseRecord.NOT_STOPPED),
+            in.flag(20));
       }
       case RecordKey.OfDelayed(var queue, var tenant, var dueMicros, var position) ->
           new DelayedMessageRecord(

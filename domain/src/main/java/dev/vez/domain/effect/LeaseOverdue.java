@@ -12,6 +12,8 @@ import dev.vez.domain.message.LeasedMessage;
  * @param message the message and its lease
  * @param isDisconnected whether the connection broke while the consumer was working on the message,
  *     so that this is a failed attempt
+ * @param isClaimed whether the consumer has extended the lease, and has therefore started the job
  */
-public record LeaseOverdue(QueueId queue, LeasedMessage message, boolean isDisconnected)
+public record LeaseOverdue(
+    QueueId queue, LeasedMessage message, boolean isDisconnected, boolean isClaimed)
     implements Effect {}

@@ -24,6 +24,8 @@ import dev.vez.domain.message.MessageMetadata;
  * @param fate whether the message was replaced or cancelled during the lease
  * @param stopMicros log time at which the lease ends at the latest, because its job was stopped or
  *     cancelled; {@link #NOT_STOPPED} otherwise
+ * @param isClaimed whether its consumer has extended it, which shows every later leader that the
+ *     job has started
  */
 public record LeaseRecord(
     QueueId queue,
@@ -37,7 +39,8 @@ public record LeaseRecord(
     long startMicros,
     long chargedMicros,
     Fate fate,
-    long stopMicros)
+    long stopMicros,
+    boolean isClaimed)
     implements StateRecord {
 
   /** Value of {@code stopMicros} for a job that may run as long as its worker extends the lease. */

@@ -196,7 +196,7 @@ public final class GroupFixture {
     apply(new Tick());
     advance(GRACE_MICROS);
     for (Effect effect : apply(new Tick()).effects()) {
-      if (effect instanceof LeaseOverdue(var queue, var message, _)) {
+      if (effect instanceof LeaseOverdue(var queue, var message, _, _)) {
         apply(new FailLeases(queue, List.of(message), FailedAttempt.Kind.EXPIRED, false));
       }
     }

@@ -95,8 +95,10 @@ final class DeadlineEffectRunner {
       return new Decision(
           queue, FailedAttempt.Kind.DISCONNECTED, holder == null ? "" : nameOf(holder), 0);
     }
-    if (holder == null) {
-      return Decision.notFailed(queue, 0); // The consumer of an earlier leader did not reconnect.
+    if (holder == null) { // The consumer of an earlier leader did not reconnect.
+      return overdue.isClaimed()
+          ? new Decision(queue, FailedAttempt.Kind.EXPIRED, "", 0)
+          : Decision.notFailed(queue, 0);
     }
     ConsumerProgress progress = holder.progress();
     long leftMillis =

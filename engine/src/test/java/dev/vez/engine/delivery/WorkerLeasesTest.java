@@ -186,8 +186,28 @@ class WorkerLeasesTest {
 
     node.scheduler.advanceMillis(VISIBILITY_MILLIS);
     assertThat(other.deliveries()).isEmpty();
-    node.scheduler.advanceMillis(1_000);
+    node.scheduler.advanceMillis(1_000 + FIRST_LOSS_MILLIS);
     assertThat(other.deliveries()).hasSize(1);
+  }
+
+  @Test
+  void shouldCountALossAfterARestartOnlyForAJobThatWasClaimed() {
+    publish(2);
+    subscribe(2, sink);
+    Delivery claimed = sink.deliveries().getFirst();
+    node.accepted(node.extend("jobs", claimed.message().id(), claimed.lease(), 1));
+
+    node.crashAndRestart();
+    node.scheduler.advanceMillis(2 * VISIBILITY_MILLIS + FIRST_LOSS_MILLIS);
+
+    RecordingSink next = new RecordingSink().handingOver();
+    subscribe(2, next);
+    assertThat(next.deliveries())
+        .hasSize(2)
+        .allMatch(
+            each ->
+                each.message().setbacks().losses()
+                    == (each.message().id().equals(claimed.message().id()) ? 1 : 0));
   }
 
   @Test

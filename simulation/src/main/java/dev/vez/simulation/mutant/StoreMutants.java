@@ -269,6 +269,7 @@ final class StoreMutants {
         lease.startMicros(),
         chargedMicros,
         lease.fate(),
-        lease.stopMicros());
+        lease.stopMicros(),
+        lease.isClaimed());
   }
 }

@@ -49,7 +49,8 @@ class MessageLedgerTest {
           0,
           0,
           LeaseRecord.Fate.KEPT,
-          LeaseRecord.NOT_STOPPED);
+          LeaseRecord.NOT_STOPPED,
+          /* isClaimed= */ false);
 
   private final MessageLedger ledger = new MessageLedger(new RecordImage());
 

@@ -129,7 +129,8 @@ public final class FailedDeliveries {
             new LeaseOverdue(
                 lease.flow.queue.id,
                 leased(lease),
-                lease.state() == LeaseRecord.State.DISCONNECTED));
+                lease.state() == LeaseRecord.State.DISCONNECTED,
+                lease.isClaimed()));
       }
       case ACTIVE -> throw new IllegalStateException("Lease " + lease.id + " has not expired");
       case FAILED_BY_EXPIRY -> awaitVerdict(lease, FailedAttempt.Kind.EXPIRED);

@@ -164,6 +164,7 @@ public final class Settlements {
     }
     leases.extend(
         lease, group.logTimeMicros() + command.durationMillis() * 1_000, command.isExact());
+    lease.claim();
     if (command.progress() != null) {
       results.setProgress(lease, command.progress());
     }

@@ -61,6 +61,7 @@ public final class Lease {
 
   private LeaseRecord.Fate fate = LeaseRecord.Fate.KEPT;
   private long stopMicros = LeaseRecord.NOT_STOPPED;
+  private boolean isClaimed;
 
   /** Whether the lease has ended. The list of its consumer may still contain it. */
   boolean ended;
@@ -99,6 +100,7 @@ public final class Lease {
     chargedMicros = record.chargedMicros();
     fate = record.fate();
     stopMicros = record.stopMicros();
+    isClaimed = record.isClaimed();
     this.written = written;
   }
 
@@ -189,6 +191,18 @@ public final class Lease {
     return stopMicros;
   }
 
+  /** Whether its consumer has extended it, and has therefore started the job. */
+  public boolean isClaimed() {
+    return isClaimed;
+  }
+
+  public void claim() {
+    if (!isClaimed) {
+      isClaimed = true;
+      write();
+    }
+  }
+
   /** Notes that a newer message has replaced the message. The consumer can still ack it. */
   public void supersede() {
     if (fate == LeaseRecord.Fate.KEPT) {
@@ -249,6 +263,7 @@ public final class Lease {
         startMicros,
         chargedMicros,
         fate,
-        stopMicros);
+        stopMicros,
+        isClaimed);
   }
 }

@@ -383,7 +383,8 @@ class FailedDeliveriesTest {
     group.apply(new KeepLeases(QUEUE, List.of(leased), 10_000, true));
     group.advance(10 * SECOND);
 
-    assertThat(group.apply(new Tick()).effects()).contains(new LeaseOverdue(QUEUE, leased, true));
+    assertThat(group.apply(new Tick()).effects())
+        .contains(new LeaseOverdue(QUEUE, leased, true, false));
   }
 
   @Test
@@ -394,7 +395,8 @@ class FailedDeliveriesTest {
     LeasedMessage leased = new LeasedMessage(job.message().id(), job.lease());
     group.apply(disconnected(job));
     group.advance(30 * SECOND);
-    assertThat(group.apply(new Tick()).effects()).contains(new LeaseOverdue(QUEUE, leased, true));
+    assertThat(group.apply(new Tick()).effects())
+        .contains(new LeaseOverdue(QUEUE, leased, true, false));
     group.apply(new ExtendLease(QUEUE, leased.id(), leased.lease(), 30_000));
 
     assertThat(

@@ -243,7 +243,7 @@ class SetbacksTest {
     Deliver job = start();
     Recorder recorder = new Recorder();
     group.machine.setListener(recorder);
-    long ageMillis = group.nowMicros / 1_000 - job.message().publishedAtMillis();
+    long delayMillis = RetryBackoff.afterDecline(job.message().id(), 1);
 
     group.apply(withType(job, UNKNOWN_TYPE, /* isAbandoned= */ false));
     lose(awaitDelivery());
@@ -252,9 +252,10 @@ class SetbacksTest {
 
     assertThat(recorder.seen)
         .containsExactly(
-            new WorkerIncident.Declined("report", true, "no luck", ageMillis, 1, false),
+            new WorkerIncident.Declined(
+                job.message().id(), "report", true, "no luck", delayMillis, false),
             new WorkerIncident.Lost(job.message().id(), 1, "web-1", false),
-            new WorkerIncident.Abandoned("report", job.consumer(), job.lease()),
+            new WorkerIncident.Abandoned(job.message().id(), "report"),
             ActivityListener.Event.FAILED);
   }
 

@@ -179,7 +179,8 @@ public final class RandomRecords {
               number(),
               number(),
               oneOf(List.of(LeaseRecord.Fate.values())),
-              number());
+              number(),
+              random.nextBoolean());
       case 6 ->
           new ConsumerRecord(
               queue(),

@@ -266,7 +266,8 @@ public final class SampleRecords {
             110,
             0,
             LeaseRecord.Fate.CANCELLED,
-            143));
+            143,
+            /* isClaimed= */ true));
   }
 
   /** Returns records with the smallest and greatest allowed values. */
@@ -362,7 +363,8 @@ public final class SampleRecords {
             0,
             0,
             LeaseRecord.Fate.KEPT,
-            LeaseRecord.NOT_STOPPED),
+            LeaseRecord.NOT_STOPPED,
+            /* isClaimed= */ false),
         new ConsumerRecord(
             last, new ConsumerId(1, Long.MAX_VALUE), 0, 0, LeaseId.NONE, RingPosition.NONE),
         new DigestRecord(QueueId.NONE, Digest.ZERO),
@@ -509,7 +511,8 @@ public final class SampleRecords {
             110,
             111,
             LeaseRecord.Fate.REPLACED,
-            LeaseRecord.NOT_STOPPED));
+            LeaseRecord.NOT_STOPPED,
+            /* isClaimed= */ false));
   }
 
   /** Returns records with everything that shared limits and rates of tenants add. */
@@ -609,7 +612,8 @@ public final class SampleRecords {
         0,
         0,
         LeaseRecord.Fate.KEPT,
-        LeaseRecord.NOT_STOPPED);
+        LeaseRecord.NOT_STOPPED,
+        /* isClaimed= */ false);
   }
 
   public static ConsumerRecord consumer(QueueId queue, ConsumerId id) {

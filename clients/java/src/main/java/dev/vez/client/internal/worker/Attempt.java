@@ -55,6 +55,10 @@ final class Attempt {
   long expiresAt;
   long extendAt;
   boolean isLost;
+
+  /** Whether it must not start before the broker has confirmed an extension. */
+  boolean needsClaim;
+
   boolean isExtensionQueued;
 
   // The handler
@@ -151,7 +155,7 @@ final class Attempt {
 
   /** Whether the broker must know exactly if this job was running when its worker was lost. */
   boolean mustReportStart() {
-    return delivery.getLastAttempt() || delivery.getLosses() != 0 || hasFailedBefore();
+    return needsClaim || delivery.getLastAttempt() || hasFailedBefore();
   }
 
   /** Whether an ack publishes messages or stores a result. */

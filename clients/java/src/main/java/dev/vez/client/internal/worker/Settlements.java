@@ -40,6 +40,8 @@ final class Settlements {
   /** For the job's type and the state machine's own errors. */
   private static final int NACK_BYTES = 1_536;
 
+  private static final int REJECTION_BYTES = 4_200;
+
   private final Shell shell;
   private final Outbound outbound;
 
@@ -122,7 +124,8 @@ final class Settlements {
     if (ack.getWorkedMs() != 0) {
       nack.setWorkedMs(ack.getWorkedMs());
     }
-    nack(attempt, nack, Outbound.REQUEST_BYTES); // It is sent alone, so its size need not be known.
+    // With a report of usage, it is sent alone, so that its size need not be known.
+    nack(attempt, nack, ack.getUsedCount() > 0 ? Outbound.REQUEST_BYTES : REJECTION_BYTES);
   }
 
   private void queue(Attempt attempt, @Nullable Done ack, @Nullable Nack nack, int size) {

@@ -8,6 +8,9 @@ import org.jspecify.annotations.Nullable;
  */
 interface Shell {
 
+  /** Whether the application has limited a job type to one attempt. */
+  boolean allowsOneAttempt(String jobType);
+
   /** Why a subscription has ended by itself. */
   enum Failure {
     REJECTED,

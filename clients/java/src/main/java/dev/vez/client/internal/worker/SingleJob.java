@@ -36,6 +36,8 @@ public final class SingleJob implements Shell {
         job.delivery().toBuilder()
             .setVisibilityTimeoutMs(LEASE_MILLIS)
             .setLeaseMs(LEASE_MILLIS)
+            .clearMaxAttempts()
+            .clearLosses()
             .setClientDeadlineMs(now.wallMillis() + LEASE_MILLIS);
     machine.response(SubscribeResponse.newBuilder().addDeliveries(fresh).build(), now);
     machine.writable(now); // Starts the job.
@@ -70,6 +72,11 @@ public final class SingleJob implements Shell {
 
   @Override
   public void log(Notice notice, @Nullable Attempt attempt, String detail) {}
+
+  @Override
+  public boolean allowsOneAttempt(String jobType) {
+    return false;
+  }
 
   @Override
   public void connect(long delayMicros) {}

@@ -350,6 +350,11 @@ public final class Subscriber {
   private final class Actions implements Shell {
 
     @Override
+    public boolean allowsOneAttempt(String jobType) {
+      return SingleAttemptTypes.contains(jobType);
+    }
+
+    @Override
     public void connect(long delayMicros) {
       long jitter = ThreadLocalRandom.current().nextLong(delayMicros / 2 + 1);
       later(delayMicros - jitter, now -> openStream());

@@ -100,7 +100,6 @@ final class WorkerStateMachine {
   private boolean isQueueMissing; // Whether that was logged since then.
   private long backoff = BACKOFF_MIN;
   private boolean isBlocked; // Whether the shell does not get to call handlers.
-  private boolean hasSingleAttemptType;
   private long stopAt = NEVER; // When handlers get the stop signal.
   private long endAt = NEVER; // When answers are given up.
   private Shell.@Nullable Failure failure;
@@ -314,6 +313,12 @@ final class WorkerStateMachine {
       }
       Attempt attempt = new Attempt(delivery, now);
       attempt.arrivalTick = ticks;
+      // A report of the start could be lost with the worker or the leader, but an extension is
+      // durable.
+      attempt.needsClaim =
+          delivery.getMaxAttempts() == 1
+              || shell.allowsOneAttempt(delivery.getMessage().getType())
+              || delivery.getLosses() != 0;
       attempts.put(attempt.id, attempt);
       prefetched.add(attempt);
     }
@@ -347,7 +352,7 @@ final class WorkerStateMachine {
    * and because a job with a loss is reported.
    */
   private boolean maySkipReport(Attempt attempt) {
-    return hasShortJobs() && !(attempt.mustReportStart() || mustReportNext || hasSingleAttemptType);
+    return hasShortJobs() && !(attempt.mustReportStart() || mustReportNext);
   }
 
   private void startNext(Now now) {
@@ -358,7 +363,17 @@ final class WorkerStateMachine {
     jobsLeft--;
     startedTick = ticks;
     mustReportNext = attempt.mustReportStart(); // So its ack is sent before another job can crash.
-    start(attempt, now);
+    if (attempt.needsClaim) {
+      confirm(attempt, now);
+    } else {
+      start(attempt, now);
+    }
+  }
+
+  private void confirm(Attempt attempt, Now now) {
+    attempt.state = State.CONFIRMING;
+    attempt.confirmed(now.micros()); // The broker gets one visibility timeout to answer.
+    outbound.extend(attempt);
   }
 
   private void start(Attempt attempt, Now now) {
@@ -368,7 +383,7 @@ final class WorkerStateMachine {
   }
 
   private void resume(Attempt attempt, Now now) {
-    if (attempt.state == State.CONFIRMING && attempt.mayStart(now)) {
+    if (attempt.state == State.CONFIRMING && !attempt.needsClaim && attempt.mayStart(now)) {
       start(attempt, now);
     }
   }
@@ -379,9 +394,7 @@ final class WorkerStateMachine {
       return false;
     }
     if (!attempt.mayStart(now)) {
-      attempt.state = State.CONFIRMING;
-      attempt.confirmed(now.micros()); // The broker gets one visibility timeout to answer.
-      outbound.extend(attempt);
+      confirm(attempt, now);
       releasePrefetched(); // Each would need a round trip too, while newer ones grow as old.
       return false;
     }
@@ -414,7 +427,6 @@ final class WorkerStateMachine {
     if (attempt.hasSlot()) {
       attempt.limitTime(timeoutMillis);
       attempt.isLastOfType |= isLastAttempt;
-      hasSingleAttemptType |= isLastAttempt && !attempt.hasFailedBefore();
     }
   }
 
@@ -531,6 +543,7 @@ final class WorkerStateMachine {
         stop(attempt, StopCause.CANCELLED, now);
       } else { // The answer may have waited unread.
         attempt.startByMillis = sentAt.wallMillis() + attempt.visibilityMillis;
+        attempt.needsClaim = false;
         resume(attempt, now);
       }
     }

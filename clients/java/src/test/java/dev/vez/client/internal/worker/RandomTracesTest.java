@@ -170,6 +170,7 @@ final class RandomTracesTest {
                 + option(rare / 2, "age=" + pick("1s 6s 40s"))
                 + option(rare, "attempts=1")
                 + option(rare, "losses=1")
+                + option(rare, "max_attempts=1")
                 + option(rare, "last")
                 + option(0.2, "timed")
                 + option(0.5, "keep")

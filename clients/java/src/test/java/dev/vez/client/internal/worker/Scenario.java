@@ -165,6 +165,7 @@ final class Scenario implements Shell {
     delivery
         .setLeaseId(ByteString.copyFromUtf8(event.first))
         .setLosses(event.number("losses", 0))
+        .setMaxAttempts(event.number("max_attempts", 0))
         .setLeaseMs(visibility)
         .setVisibilityTimeoutMs(visibility)
         .setClientDeadlineMs(now.wallMillis() + visibility - event.millis("age", 0))
@@ -284,6 +285,11 @@ final class Scenario implements Shell {
 
   private void act(String... words) {
     actions.add(join(" ", words));
+  }
+
+  @Override
+  public boolean allowsOneAttempt(String jobType) {
+    return jobType.equals("once");
   }
 
   @Override
