@@ -245,9 +245,10 @@ public final class CommandCodec {
             .position(6, c.lease().index(), c.lease().ordinal());
         out.number(8, c.durationMillis()).flag(9, c.isExact()).bytes(PROGRESS, c.progress());
       }
-      case ReleaseLeases(var queue, var messages, var areExpired) -> {
+      case ReleaseLeases(var queue, var messages, var cause) -> {
         write(messages, start(RELEASE_LEASES, queue, out));
-        out.flag(5, areExpired);
+        out.flag(5, cause == ReleaseLeases.Cause.EXPIRY)
+            .flag(6, cause == ReleaseLeases.Cause.DISCONNECT);
       }
       case FailLeases(var queue, var messages, var kind, var awaitsVerdict, var lostWorker) -> {
         write(messages, start(FAIL_LEASES, queue, out));
@@ -389,7 +390,13 @@ public final class CommandCodec {
               in.number(8),
               in.flag(9),
               in.bytes(PROGRESS));
-      case RELEASE_LEASES -> new ReleaseLeases(queue(in), leased(in), in.flag(5));
+      case RELEASE_LEASES ->
+          new ReleaseLeases(
+              queue(in),
+              leased(in),
+              in.flag(5)
+                  ? ReleaseLeases.Cause.EXPIRY
+                  : in.flag(6) ? ReleaseLeases.Cause.DISCONNECT : ReleaseLeases.Cause.REQUEST);
       case FAIL_LEASES ->
           new FailLeases(
               queue(in),

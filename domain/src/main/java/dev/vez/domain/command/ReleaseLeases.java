@@ -11,15 +11,26 @@ import java.util.List;
  *
  * @param queue the queue
  * @param messages in the order of their leases
- * @param areExpired whether the leases have expired. If so, leases that have since been extended
- *     are ignored too.
+ * @param cause why they return, which may spare some of them
  */
-public record ReleaseLeases(QueueId queue, List<LeasedMessage> messages, boolean areExpired)
+public record ReleaseLeases(QueueId queue, List<LeasedMessage> messages, Cause cause)
     implements MessageCommand {
+
+  /** Why messages return. */
+  public enum Cause {
+    REQUEST,
+    /** The leases have expired. Those that have since been extended are ignored. */
+    EXPIRY,
+    /**
+     * The consumer's connection has broken. Leases that have ever been extended are ignored: the
+     * worker may have started their jobs, and reported that over a new connection.
+     */
+    DISCONNECT
+  }
 
   /** Releases messages whether or not their leases have expired. */
   public ReleaseLeases(QueueId queue, List<LeasedMessage> messages) {
-    this(queue, messages, false);
+    this(queue, messages, Cause.REQUEST);
   }
 
   public ReleaseLeases {

@@ -237,7 +237,11 @@ final class ConsumerSession implements InternalCommand {
       return new KeepLeases(queue, kept, RECONNECT_MILLIS, /* isDisconnected= */ true);
     }
     LeaseId lastKept = kept.isEmpty() ? LeaseId.NONE : kept.getLast().lease();
-    return new ReleaseLeases(queue, progress.lastMessages(lastKept));
+    boolean isBroken = closed != null && closed.isBroken();
+    return new ReleaseLeases(
+        queue,
+        progress.lastMessages(lastKept),
+        isBroken ? ReleaseLeases.Cause.DISCONNECT : ReleaseLeases.Cause.REQUEST);
   }
 
   @Override

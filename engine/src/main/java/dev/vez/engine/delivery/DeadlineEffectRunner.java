@@ -108,7 +108,7 @@ final class DeadlineEffectRunner {
     if (leftMillis > 0) {
       return Decision.notFailed(queue, leftMillis);
     }
-    if (!progress.hasStartedExpired(lease)) {
+    if (!progress.hasStartedExpired(lease) && !overdue.isClaimed()) {
       return Decision.notFailed(queue, 0);
     }
     boolean isLoss = holder.subscription().request().atEnd() == SubscribeRequest.AtEnd.RELEASE;
@@ -131,7 +131,7 @@ final class DeadlineEffectRunner {
     } else if (decision.keepMillis() > 0) {
       command = new KeepLeases(queue, messages, decision.keepMillis(), /* isDisconnected= */ false);
     } else {
-      command = new ReleaseLeases(queue, messages, /* areExpired= */ true);
+      command = new ReleaseLeases(queue, messages, ReleaseLeases.Cause.EXPIRY);
     }
     proposer.accept(new Answer(command, messages.size()));
   }

@@ -277,6 +277,25 @@ class WorkerLeasesTest {
         .containsExactly(0, 1);
   }
 
+  @Test
+  void shouldKeepAJobThatWasClaimedOverANewConnectionWhenTheOldOneBreaks() {
+    publish(2);
+    Subscription old = subscribe(2, sink);
+    Delivery job = sink.deliveries().getLast();
+    old.started(sink.deliveries().getFirst().lease());
+    node.accepted(node.extend("jobs", job.message().id(), job.lease(), 1));
+
+    old.disconnected();
+    RecordingSink next = new RecordingSink().handingOver();
+    subscribe(2, next);
+    assertThat(next.deliveries()).isEmpty();
+
+    node.scheduler.advanceMillis(VISIBILITY_MILLIS + 1_000 + FIRST_LOSS_MILLIS);
+    assertThat(next.deliveries())
+        .extracting(each -> each.message().setbacks().losses())
+        .containsExactly(1, 1);
+  }
+
   // Messages that wait in a worker
 
   /** Clients of {@code fila.v1} cannot extend leases. */

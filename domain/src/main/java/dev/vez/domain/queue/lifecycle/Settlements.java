@@ -210,12 +210,20 @@ public final class Settlements {
     // In reverse order, so that each message is inserted before the one returned previously.
     for (LeasedMessage each : command.messages().reversed()) {
       Lease lease = running(queue, each);
-      if (lease != null && !(command.areExpired() && lease.isActive())) {
+      if (lease != null && !isSpared(lease, command.cause())) {
         release(lease);
         released++;
       }
     }
     return new ReleaseLeases.Released(released);
+  }
+
+  private static boolean isSpared(Lease lease, ReleaseLeases.Cause cause) {
+    return switch (cause) {
+      case REQUEST -> false;
+      case EXPIRY -> lease.isActive();
+      case DISCONNECT -> lease.isClaimed();
+    };
   }
 
   /**

@@ -403,7 +403,7 @@ class FailedDeliveriesTest {
             group.outcome(
                 new FailLeases(QUEUE, List.of(leased), FailedAttempt.Kind.DISCONNECTED, false)))
         .isEqualTo(new FailLeases.Failed(0, 0));
-    assertThat(group.outcome(new ReleaseLeases(QUEUE, List.of(leased), true)))
+    assertThat(group.outcome(new ReleaseLeases(QUEUE, List.of(leased), ReleaseLeases.Cause.EXPIRY)))
         .isEqualTo(new ReleaseLeases.Released(0));
 
     assertThat(group.counts().leased()).isEqualTo(1);
