@@ -19,6 +19,7 @@ import django
 import pytest
 from asgiref.sync import async_to_sync
 from django.conf import settings
+from django.core.cache import caches
 from django.core.exceptions import ImproperlyConfigured
 from django.core.management import CommandError, call_command
 from django.db import connection, transaction
@@ -207,6 +208,21 @@ def test_closes_database_connections_between_jobs(tasks):
         tasks.finish(tasks(use_the_database).enqueue())
     with pytest.raises(connection.Database.ProgrammingError, match="closed"):
         used_connections[-1].cursor()
+
+
+used_caches = []
+
+
+@task
+def use_the_cache():
+    used_caches.append(caches["default"])
+
+
+def test_each_thread_keeps_its_own_cache_connection(tasks):
+    inherited = caches["default"]
+    tasks(use_the_cache).enqueue()
+    tasks.finish(tasks(use_the_cache).enqueue())
+    assert used_caches[0] is used_caches[1] is not inherited
 
 
 def test_wrong_configuration(broker):

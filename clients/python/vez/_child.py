@@ -85,7 +85,7 @@ class Child:
         if isinstance(error, BrokenExecutor):  # The pool would fail every further job.
             self._retire(logging.WARNING, "one of its pools is broken")
         if next(self._jobs) == self._max_jobs:
-            self._retire(logging.INFO, f"it has run {self._max_jobs} jobs")
+            self._retire(logging.INFO, f"it has reached --max-jobs {self._max_jobs}")
         self._check_memory()
 
     def job_abandoned(self) -> None:

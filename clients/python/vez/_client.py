@@ -412,6 +412,7 @@ class Client:
         try:
             for consumer in self._consumers:
                 consumer.join()
+                consumer.close()
         except KeyboardInterrupt:
             self._stop(timeout=0)
             raise

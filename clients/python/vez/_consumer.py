@@ -15,7 +15,7 @@ from datetime import timedelta
 
 from . import _arguments, _child, _errors, _liveness, _notices, _process, _runners
 from ._actions import Failure, Notice, OutcomeKind
-from ._attempt import NEVER, SECOND, Attempt, Now, StopReason
+from ._attempt import NEVER, SECOND, Attempt, Now, State, StopReason
 from ._errors import VezError
 from ._execution import Execution
 from ._handler import HandlerResult
@@ -107,7 +107,8 @@ class Shell:
         self._connect_delay: float | None = 0
         self._is_half_closed = False
         self._last_error = VezError("UNAVAILABLE", "the consumer has ended")
-        self._delayed_starts: list[Attempt] = []
+        self._delayed_starts: list[Attempt] = []  # They wait for their report to be sent, or for a slow hook.
+        self._is_writing = False
         self._failure: Exception | None = None
 
     def launch(self) -> None:
@@ -143,6 +144,11 @@ class Shell:
             return self._failure
         text = f"Queue {self._queue}: the worker has been blocked for 30 seconds. Restart this process"
         return VezError("ABORTED", text, "WORKER_STALLED")
+
+    def close(self) -> None:
+        """A rejection no longer stops the heartbeat once its client is closed. Hung handlers still do."""
+        if getattr(self._failure, "reason", "") != "HANDLERS_HUNG":
+            _liveness.forget(self.health)
 
     def check_may_wait(self) -> None:
         _process.reject_fork()
@@ -211,11 +217,8 @@ class Shell:
                 self.stop(0)
             with self._lock:
                 self._machine.tick(self._now())
-                delayed, self._delayed_starts = self._delayed_starts, []
-                for attempt in delayed:
-                    self.start(attempt)
+                self._resume_starts()
                 self._news.notify_all()
-            _liveness.beat()
         self._finish()
 
     def _finish(self) -> None:
@@ -271,9 +274,24 @@ class Shell:
             yield request
             request = None
             with self._lock:
-                while self._stream_number == stream_number and (request := self._machine.writable(self._now())) is None:
+                self._resume_starts()
+                while self._stream_number == stream_number and (request := self._next_request()) is None:
                     if self._stream_number == stream_number:
                         self._news.wait()
+
+    def _next_request(self) -> service_pb2.SubscribeRequest | None:
+        """The jobs that it reports start once it is sent, because they might kill the process."""
+        self._is_writing = True
+        try:
+            return self._machine.writable(self._now())
+        finally:
+            self._is_writing = False
+
+    def _resume_starts(self) -> None:
+        delayed, self._delayed_starts = self._delayed_starts, []
+        for attempt in delayed:
+            if attempt.state is State.STARTING:
+                self.start(attempt)
 
     # Actions, which the state machine calls under the lock
 
@@ -297,7 +315,7 @@ class Shell:
         self._news.notify_all()
 
     def start(self, attempt: Attempt) -> None:
-        if self._reporter.is_backlogged:
+        if self._is_writing or self._delayed_starts or self._reporter.is_backlogged:
             self._delayed_starts.append(attempt)
         else:
             attempt.shell = Execution(attempt, self)

@@ -44,8 +44,13 @@ class Execution:
     def run(self, handler: Handler) -> None:
         """Calls the handler if its lease is valid. The caller provides a fresh context."""
         self._thread = threading.get_ident()
-        with self._observe():
-            result = _handler.run(handler, self.job) if self._begin() else None
+        try:
+            with self._observe():
+                result = _handler.run(handler, self.job) if self._begin() else None
+        except MemoryError as error:  # While the handler's own error was described. The slot must not be lost.
+            if not self.has_begun:
+                raise
+            result = HandlerResult("retry", error=error, _text="MemoryError")
         self.end(result)
 
     async def run_async(self, handler: Handler) -> HandlerResult | None:

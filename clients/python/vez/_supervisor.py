@@ -30,6 +30,7 @@ _STEP_SECONDS = 0.05
 _STEP_COUNTED_MAX = 1  # So that no child is blamed for the time in which the machine was suspended.
 _SILENCE_SECONDS = 30  # A child that consumes is killed after this time without a heartbeat.
 _STARTUP_SECONDS = 10  # A child has started successfully once it has consumed for this long.
+_SLOW_START_SECONDS = 60  # A child that does not consume after this time is logged.
 _BACKOFF_SECONDS_MAX = 30
 _FAILURES_MAX = 5  # The supervisor gives up once every slot has had this many failed starts in a row.
 _SURPLUS_SECONDS = 10  # How long more children may be retiring than there are slots.
@@ -76,6 +77,7 @@ class Process:
 class _Child:
     process: Process
     slot: _Slot | None  # Until it retires.
+    warn_at: float  # If it does not consume by then.
     facts: set[int] = field(default_factory=set)
     started_at: float = math.inf  # When its start counts as successful.
     heard_at: float = math.inf
@@ -134,7 +136,9 @@ class Supervisor:
         retiring = sorted((each for each in self._children if not each.slot), key=lambda each: each.retired_at)
         for oldest, surplus in zip(retiring, retiring[len(self._slots) :]):
             if self._now - surplus.retired_at >= _SURPLUS_SECONDS and oldest.kill_at == math.inf:
-                _LOG.warning("Stopping the jobs of worker process %d, because too many retire.", oldest.process.pid)
+                _LOG.warning(
+                    "Stopping the jobs of worker process %d, because too many are retiring.", oldest.process.pid
+                )
                 self._stop_jobs(oldest)
         for slot in self._slots:
             if slot.start_at <= self._now and len(self._children) < _CHILDREN_PER_SLOT_MAX * len(self._slots):
@@ -142,7 +146,7 @@ class Supervisor:
 
     def _start(self, slot: _Slot) -> None:
         try:
-            self._children.append(_Child(self._spawn(slot.max_jobs), slot))
+            self._children.append(_Child(self._spawn(slot.max_jobs), slot, self._now + _SLOW_START_SECONDS))
         except OSError as error:
             self._start_failed(slot, f"Cannot start a worker process: {error}", is_fatal=not self._has_started)
         else:
@@ -153,6 +157,9 @@ class Supervisor:
         child.facts.update(heard)
         if heard and Fact.CONSUMED in child.facts:
             child.heard_at, child.started_at = self._now, min(child.started_at, self._now + _STARTUP_SECONDS)
+        if child.warn_at <= self._now and Fact.CONSUMED not in child.facts:
+            child.warn_at = self._now + _SLOW_START_SECONDS  # It is not killed, because it may wait for the broker.
+            _LOG.warning("Worker process %d has not called consume() yet, so it runs no jobs.", child.process.pid)
         if child.slot and Fact.RETIRED in child.facts:
             self._start_succeeded(child.slot)
             child.slot.start_at, child.slot, child.retired_at = self._now, None, self._now
@@ -165,7 +172,7 @@ class Supervisor:
         elif self._now - child.heard_at >= _SILENCE_SECONDS:
             self._kill(child, f"it has been blocked for {_SILENCE_SECONDS} seconds, as by a call that holds the GIL")
         elif child.kill_at <= self._now:
-            self._kill(child, "it does not stop")
+            self._kill(child, "it did not stop")
 
     def _ended(self, child: _Child, status: int) -> None:
         self._children.remove(child)
@@ -229,7 +236,6 @@ def supervise(command: list[str], processes: int, max_jobs: int, max_memory: int
         before, stepped_at = stepped_at, time.monotonic()
         supervisor.step(stepped_at - before)
         _reap_orphans(supervisor.pids)
-        _liveness.beat()
         time.sleep(_STEP_SECONDS)
     for each in (signal.SIGTERM, signal.SIGINT):
         signal.signal(each, signal.SIG_IGN)  # Python removes its handlers before it exits.

@@ -15,8 +15,9 @@ from uuid import UUID
 
 from asgiref.sync import sync_to_async
 from django import db
+from django.core.cache import caches
 from django.core.exceptions import ImproperlyConfigured
-from django.tasks import signals
+from django.tasks import signals, task_backends
 from django.tasks.backends.base import BaseTaskBackend
 from django.tasks.exceptions import TaskResultDoesNotExist
 from django.utils import timezone
@@ -65,6 +66,8 @@ _CLIENT_DEFAULTS = {"timeout": 10, "shutdown_timeout": timedelta(days=365)}
 _tasks: dict[str, Task] = {}
 _clients: dict[str, ImmediateClient] = {}
 _lock = threading.Lock()
+
+_thread = threading.local()
 
 
 class Backend(BaseTaskBackend):
@@ -342,11 +345,21 @@ class Backend(BaseTaskBackend):
 
     def handle(self, job: Job) -> dict[str, Any]:
         """Makes one attempt to run a task. Like a request, it neither gets nor leaves a stale database connection."""
-        _transactions.close_old_connections()
+        self._enter_thread()
         try:
             return self._run(job)
         finally:
             _transactions.close_old_connections()
+
+    def _enter_thread(self) -> None:
+        """Django keeps backends in the context, which is new for each job. Cache connections belong to the thread."""
+        task_backends[self.alias] = self
+        if getattr(_thread, "settings", None) is not caches.settings:  # Tests may change them.
+            _thread.settings = caches.settings
+            _thread.caches = {alias: caches.create_connection(alias) for alias in caches}
+        for alias, cache in _thread.caches.items():
+            caches[alias] = cache
+        _transactions.close_old_connections()
 
     def _run(self, job: Job) -> dict[str, Any]:
         job._effects.on_outcome = partial(self._report, None)
@@ -363,7 +376,7 @@ class Backend(BaseTaskBackend):
         return _attempts.run(result, job, partial(self._wrap, task))
 
     def _report(self, result: TaskResult | None, job: Job, outcome: Outcome) -> None:
-        _transactions.close_old_connections()
+        self._enter_thread()
         try:
             if result:
                 _attempts.finish(type(self), result, job, outcome)

@@ -6,9 +6,9 @@ public interface OutcomeHook {
 
   /**
    * Called once for each call of a handler, after the broker has answered, with the job's MDC and
-   * span. The calls for a consumer run one after the other, on a thread that holds no slot. While
-   * 1,000 calls are waiting, the consumer starts no jobs. When it ends, it waits for them for at
-   * most {@link ClientOptions#timeout}.
+   * span. Up to ten calls for a consumer run at once, on threads that hold no slot. While 1,000
+   * calls are waiting, the consumer starts no jobs. When it ends, it waits for them for at most
+   * {@link ClientOptions#timeout}.
    *
    * @throws Exception which is logged, and changes nothing
    */

@@ -1,10 +1,19 @@
 package dev.vez.spring;
 
+import static java.nio.file.StandardOpenOption.APPEND;
+import static java.nio.file.StandardOpenOption.CREATE;
+
 import dev.vez.client.Consumer;
 import dev.vez.client.Settings;
 import dev.vez.client.VezClient;
 import dev.vez.client.VezException;
 import io.micrometer.observation.ObservationRegistry;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -147,6 +156,22 @@ final class VezLifecycle implements SmartLifecycle {
       if (current.getCount() > 0 && (before == null || before.code() != e.code())) {
         LOG.error("Cannot connect to Vez, retrying: {}", e.getMessage());
       }
+      if (consumers.isEmpty() && problem().isEmpty()) {
+        touchHeartbeatFile();
+      }
+    }
+  }
+
+  /** The client touches it only once it consumes, but a probe must not depend on the broker. */
+  private static void touchHeartbeatFile() {
+    String name = System.getenv().getOrDefault("VEZ_HEARTBEAT_FILE", "");
+    try {
+      if (!name.isEmpty()) {
+        Files.setLastModifiedTime(
+            Files.write(Path.of(name), new byte[0], CREATE, APPEND), FileTime.from(Instant.now()));
+      }
+    } catch (IOException e) {
+      throw new UncheckedIOException("Cannot write VEZ_HEARTBEAT_FILE: " + e, e);
     }
   }
 

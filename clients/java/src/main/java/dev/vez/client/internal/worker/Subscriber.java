@@ -7,6 +7,7 @@ import dev.vez.client.internal.Warnings;
 import dev.vez.client.internal.connection.CallException;
 import dev.vez.client.internal.connection.Failures;
 import dev.vez.client.internal.worker.Attempt.State;
+import dev.vez.protos.vez.v1.Nack;
 import dev.vez.protos.vez.v1.SubscribeOpen;
 import dev.vez.protos.vez.v1.SubscribeRequest;
 import dev.vez.protos.vez.v1.SubscribeResponse;
@@ -32,8 +33,9 @@ import org.jspecify.annotations.Nullable;
  * A subscription: the shell of a {@link WorkerStateMachine}, with its stream, timer and threads.
  *
  * <p>Each event takes the lock. Code of the application never runs under it: handlers have their
- * own threads, and hooks and loggers share another one. A thread that finishes a job runs the next.
- * A new thread starts only if a job finds none that is idle, which also replaces abandoned ones.
+ * own threads, and hooks and loggers share a few others. A thread that finishes a job runs the
+ * next. A new thread starts only if a job finds none that is idle, which also replaces abandoned
+ * ones.
  */
 public final class Subscriber {
 
@@ -45,6 +47,13 @@ public final class Subscriber {
 
   /** No handler is called while this many outcomes and warnings wait, because a hook is slow. */
   private static final int BACKLOG_MAX = 1_000;
+
+  private static final int REPORTERS_MAX = 10;
+
+  private static final Nack INTERNAL_FAILURE =
+      Nack.newBuilder()
+          .setError("the worker could not report how the job ended; it may be out of memory")
+          .build();
 
   /** The subscription whose handler or hook the current thread runs. */
   private static final ThreadLocal<Subscriber> CURRENT = new ThreadLocal<>();
@@ -59,9 +68,7 @@ public final class Subscriber {
   private final Map<String, String> logContext = JobLog.context();
   private final CompletableFuture<Void> ended = new CompletableFuture<>();
   private final LinkedBlockingQueue<Runnable> backlog = new LinkedBlockingQueue<>();
-  private final ThreadPoolExecutor reporter =
-      new ThreadPoolExecutor(
-          0, 1, 1, TimeUnit.MINUTES, backlog, task -> Threads.isolated(task, "vez-outcomes"));
+  private final ThreadPoolExecutor reporter;
   private final ReentrantLock lock = new ReentrantLock();
   private final Condition arrival = lock.newCondition();
 
@@ -78,7 +85,7 @@ public final class Subscriber {
   private @Nullable SubscribeStream stream;
   private @Nullable ScheduledFuture<?> ticking;
   private @Nullable CallException lastClose;
-  private @Nullable CallException failure;
+  private volatile @Nullable CallException failure;
   private int idleThreads;
   private int wakingThreads;
   private boolean isWriting;
@@ -101,12 +108,34 @@ public final class Subscriber {
     this.timer = timer;
     this.clock = clock;
     this.threads = Threads.forHandlers(options.concurrency());
+    this.reporter = newReporter(Math.min(options.concurrency(), REPORTERS_MAX));
     this.machine = new WorkerStateMachine(new Actions(), options, clock.get());
+  }
+
+  private ThreadPoolExecutor newReporter(int size) {
+    ThreadFactory factory = task -> Threads.isolated(task, "vez-outcomes");
+    var pool =
+        new ThreadPoolExecutor(size, size, 1, TimeUnit.MINUTES, backlog, factory) {
+          @Override
+          protected void terminated() {
+            // The state machine has ended, and may still hold the lock on this thread.
+            Threads.isolated(Subscriber.this::complete, "vez-close").start();
+          }
+        };
+    pool.allowCoreThreadTimeOut(true);
+    return pool;
   }
 
   void start() {
     long period = WorkerStateMachine.TICK;
-    Runnable tick = () -> event(this::tick);
+    Runnable tick =
+        () -> {
+          try {
+            event(this::tick);
+          } catch (OutOfMemoryError e) {
+            // A job has used up the heap or the threads. The timer must go on, and tries again.
+          }
+        };
     event(now -> ticking = timer.scheduleWithFixedDelay(tick, period, period, MICROSECONDS));
     later(0, now -> openStream());
   }
@@ -307,11 +336,17 @@ public final class Subscriber {
     if (machine.begin(attempt, now)) {
       JobState job = new JobState(attempt.delivery);
       Execution execution = new Execution(attempt, job, runner.prepare(job));
-      wakeThreads();
       boolean unused = Thread.interrupted(); // The flag of an earlier job would make this one fail.
+      try {
+        wakeThreads();
+      } catch (OutOfMemoryError e) {
+        // The next tick tries again. This job has a thread.
+      }
       lock.unlock();
       try {
         execution.call.run();
+      } catch (Throwable thrown) { // Such as a full heap while the handler's failure was described.
+        job.setFailure(new HandlerFailure(thrown, INTERNAL_FAILURE));
       } finally {
         lock.lock();
       }
@@ -343,7 +378,8 @@ public final class Subscriber {
   }
 
   /** Returns whether this call has ended the subscription. */
-  private boolean complete(@Nullable CallException reason) {
+  private boolean complete() {
+    CallException reason = failure;
     return reason == null ? ended.complete(null) : ended.completeExceptionally(reason);
   }
 
@@ -424,21 +460,16 @@ public final class Subscriber {
         ticking.cancel(false);
       }
       arrival.signalAll();
-      CallException reason = failure;
       Runnable giveUp =
           () -> {
-            if (complete(reason)) {
+            if (complete()) {
               Warnings.log("The worker has ended without waiting for its slow outcome hook");
             }
           };
       ScheduledFuture<?> deadline =
           timer.schedule(
               () -> Threads.isolated(giveUp, "vez-close").start(), options.timeout(), MICROSECONDS);
-      report(
-          () -> {
-            deadline.cancel(false);
-            complete(reason);
-          });
+      var unused = ended.whenComplete((result, reason) -> deadline.cancel(false));
       reporter.shutdown();
     }
   }

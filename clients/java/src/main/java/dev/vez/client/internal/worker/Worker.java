@@ -49,7 +49,7 @@ public final class Worker {
   /** Not the timer, because a file system may block. */
   private final ScheduledExecutorService heartbeat = newTimer("vez-heartbeat");
 
-  /** Why subscriptions have ended by themselves, until their queues are consumed again. */
+  /** Why subscriptions have ended by themselves. Consuming a queue again clears a rejection. */
   private final Map<String, CallException> failures = new ConcurrentHashMap<>();
 
   /** The subscriptions that have not ended yet. */
@@ -98,7 +98,8 @@ public final class Worker {
             .build();
     SubscribeOpen open = SubscribeOpen.newBuilder().setQueue(queue).setWorker(info).build();
     Subscriber subscriber = new Subscriber(channel, open, options, runner, timer, clock);
-    failures.remove(queue);
+    failures.computeIfPresent(
+        queue, (any, old) -> old.reason().equals("HANDLERS_HUNG") ? old : null);
     subscribers.add(subscriber);
     var unused =
         subscriber
