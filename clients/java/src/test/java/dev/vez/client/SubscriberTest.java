@@ -122,15 +122,17 @@ final class SubscriberTest {
     }
   }
 
-  @Test
-  void shouldGoOnWhereOneHandlerNeverReturns() {
+  /** A single thread runs the short jobs before the second of these. */
+  @ParameterizedTest
+  @ValueSource(strings = {"m0", "m400"})
+  void shouldGoOnWhereOneHandlerNeverReturns(String hanging) {
     CountDownLatch never = new CountDownLatch(1);
     try (Consumer _ =
         client.consume(
             "orders",
             ConsumeOptions.DEFAULT.withConcurrency(2).withShutdownTimeout(Duration.ZERO),
             job -> {
-              if (job.text().equals("m0")) {
+              if (job.text().equals(hanging)) {
                 never.await();
               }
               note(job);

@@ -198,7 +198,7 @@ public final class Subscriber {
       Now now = clock.get();
       event.accept(now);
       write(now);
-      wakeThreads();
+      wakeThreads(now);
     } finally {
       lock.unlock();
     }
@@ -267,9 +267,8 @@ public final class Subscriber {
   /** Sends requests while the stream can take them, unless more settlements are about to follow. */
   private void write(Now now) {
     if (reporting.isEmpty() && !isRequestDue && machine.mayGather(!starting.isEmpty(), now)) {
-      if (!isGatherTimerSet && machine.hasSettlementsToSend()) {
-        isGatherTimerSet = true;
-        later(GATHER, any -> endGathering());
+      if (machine.hasSettlementsToSend()) {
+        setGatherTimer();
       }
       return;
     }
@@ -289,6 +288,13 @@ public final class Subscriber {
     }
   }
 
+  private void setGatherTimer() {
+    if (!isGatherTimerSet) {
+      isGatherTimerSet = true;
+      later(GATHER, any -> endGathering());
+    }
+  }
+
   private void endGathering() {
     isGatherTimerSet = false;
     isRequestDue = machine.hasSettlementsToSend();
@@ -297,8 +303,11 @@ public final class Subscriber {
   // Handlers
 
   /** Short jobs get one more thread at a time, because one thread may soon have run them all. */
-  private void wakeThreads() {
-    int wanted = Math.min(starting.size(), machine.hasShortJobs() ? 1 : Integer.MAX_VALUE);
+  private void wakeThreads(Now now) {
+    Attempt next = starting.peek();
+    boolean isOneEnough =
+        next != null && machine.hasShortJobs() && now.micros() - next.startedAt < GATHER;
+    int wanted = isOneEnough ? 1 : starting.size();
     for (; wakingThreads < wanted && !isBacklogged(); wakingThreads++) {
       if (idleThreads > 0) {
         idleThreads--;
@@ -338,7 +347,11 @@ public final class Subscriber {
       Execution execution = new Execution(attempt, job, runner.prepare(job));
       boolean unused = Thread.interrupted(); // The flag of an earlier job would make this one fail.
       try {
-        wakeThreads();
+        if (!starting.isEmpty() && machine.hasTinyJobs()) {
+          setGatherTimer(); // If this job takes longer, the timer wakes threads for the rest.
+        } else {
+          wakeThreads(now);
+        }
       } catch (OutOfMemoryError e) {
         // The next tick tries again. This job has a thread.
       }

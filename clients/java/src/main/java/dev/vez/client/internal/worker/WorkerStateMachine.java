@@ -53,6 +53,7 @@ final class WorkerStateMachine {
   private static final long LIVENESS = 30 * SECOND;
   private static final long REMINDER = 60 * SECOND; // How often a lasting condition is logged.
   private static final long SHORT_JOB = 5 * MILLISECOND;
+  private static final long TINY_JOB = 20;
   private static final long BACKOFF_MIN = 20 * MILLISECOND;
   private static final long BACKOFF_MAX = SECOND;
   private static final long BACKOFF_RESET = 10 * SECOND;
@@ -136,6 +137,11 @@ final class WorkerStateMachine {
   /** Whether jobs are so short, and the stream so old, that they start before their reports. */
   boolean hasShortJobs() {
     return starts >= options.reportedStarts() && window.jobTime > 0 && window.jobTime < SHORT_JOB;
+  }
+
+  /** Whether short jobs take less time than waking another thread for them would. */
+  boolean hasTinyJobs() {
+    return hasShortJobs() && window.jobTime < TINY_JOB;
   }
 
   boolean hasSettlementsToSend() {
