@@ -3,6 +3,8 @@ package dev.vez.spring;
 import dev.vez.client.ConsumeOptions;
 import dev.vez.client.Job;
 import dev.vez.client.JobHandler;
+import dev.vez.client.Permanent;
+import dev.vez.client.Verdict;
 import io.micrometer.observation.Observation;
 import io.micrometer.observation.ObservationRegistry;
 import java.util.List;
@@ -55,17 +57,31 @@ record Subscription(String queue, ConsumeOptions options, JobHandler route, List
 
   /**
    * Returns the handler, which records each attempt as the observation {@code vez.job}, within the
-   * client's span.
+   * client's span. A verdict that postpones or retries the job is not an error.
    */
   JobHandler handler(ObservationRegistry observations) {
-    return job ->
-        Observation.createNotStarted("vez.job", observations)
-            .contextualName("vez.job " + typeTag(job))
-            .lowCardinalityKeyValue("queue", queue)
-            .lowCardinalityKeyValue("type", typeTag(job))
-            .highCardinalityKeyValue("tenant", job.tenant())
-            .highCardinalityKeyValue("message.id", job.id())
-            .observeChecked(() -> route.handle(job));
+    return job -> {
+      Observation observation =
+          Observation.createNotStarted("vez.job", observations)
+              .contextualName("vez.job " + typeTag(job))
+              .lowCardinalityKeyValue("queue", queue)
+              .lowCardinalityKeyValue("type", typeTag(job))
+              .highCardinalityKeyValue("tenant", job.tenant())
+              .highCardinalityKeyValue("message.id", job.id())
+              .start();
+      Observation.Scope scope = observation.openScope();
+      try {
+        route.handle(job);
+      } catch (Throwable thrown) {
+        if (thrown instanceof Permanent || !(thrown instanceof Verdict)) {
+          observation.error(thrown);
+        }
+        throw thrown;
+      } finally {
+        scope.close();
+        observation.stop();
+      }
+    };
   }
 
   /** Producers must not be able to create any number of time series. */
