@@ -384,7 +384,7 @@ class FailedDeliveriesTest {
     group.advance(10 * SECOND);
 
     assertThat(group.apply(new Tick()).effects())
-        .contains(new LeaseOverdue(QUEUE, leased, true, false));
+        .contains(new LeaseOverdue(QUEUE, leased, true, true));
   }
 
   @Test
