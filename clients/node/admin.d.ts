@@ -2037,6 +2037,10 @@ export type LaneStatus = {
    * If the lane waits for the retry of its next message, the failed attempts of that message; otherwise 0.
    */
   attempts: number;
+  /**
+   * Whether the lane waits for the retry of its next message, which has failed, was declined or has lost its worker.
+   */
+  blocked: boolean;
 };
 
 export type ScriptPreview = {

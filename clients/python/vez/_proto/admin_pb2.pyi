@@ -464,8 +464,9 @@ class GroupInfo(_message.Message):
     def __init__(self, name: _Optional[str] = ..., number: _Optional[int] = ..., queues: _Optional[_Iterable[str]] = ..., limits: _Optional[_Iterable[str]] = ..., nodes: _Optional[_Iterable[int]] = ..., leaving_nodes: _Optional[_Iterable[int]] = ..., has_leader: bool = ..., raft: _Optional[_Union[_cluster_pb2.ClusterGroup, _Mapping]] = ..., progress: _Optional[str] = ...) -> None: ...
 
 class LaneStatus(_message.Message):
-    __slots__ = ["attempts", "lane", "pending", "reason", "running", "wait_ms", "waited_ms"]
+    __slots__ = ["attempts", "blocked", "lane", "pending", "reason", "running", "wait_ms", "waited_ms"]
     ATTEMPTS_FIELD_NUMBER: _ClassVar[int]
+    BLOCKED_FIELD_NUMBER: _ClassVar[int]
     LANE_FIELD_NUMBER: _ClassVar[int]
     PENDING_FIELD_NUMBER: _ClassVar[int]
     REASON_FIELD_NUMBER: _ClassVar[int]
@@ -473,13 +474,14 @@ class LaneStatus(_message.Message):
     WAITED_MS_FIELD_NUMBER: _ClassVar[int]
     WAIT_MS_FIELD_NUMBER: _ClassVar[int]
     attempts: int
+    blocked: bool
     lane: str
     pending: int
     reason: WaitReason
     running: int
     wait_ms: int
     waited_ms: int
-    def __init__(self, lane: _Optional[str] = ..., pending: _Optional[int] = ..., running: _Optional[int] = ..., reason: _Optional[_Union[WaitReason, str]] = ..., wait_ms: _Optional[int] = ..., waited_ms: _Optional[int] = ..., attempts: _Optional[int] = ...) -> None: ...
+    def __init__(self, lane: _Optional[str] = ..., pending: _Optional[int] = ..., running: _Optional[int] = ..., reason: _Optional[_Union[WaitReason, str]] = ..., wait_ms: _Optional[int] = ..., waited_ms: _Optional[int] = ..., attempts: _Optional[int] = ..., blocked: bool = ...) -> None: ...
 
 class LimitStatus(_message.Message):
     __slots__ = ["concurrency_limit", "running", "tokens"]

@@ -765,11 +765,17 @@ final class BrokerCommandsTest {
                     .setWaitedMs(5_000)
                     .setReason(WaitReason.WAIT_REASON_LANE_PAUSED)
                     .setWaitMs(600))
+            .addLanes(
+                LaneStatus.newBuilder()
+                    .setLane("declined")
+                    .setReason(WaitReason.WAIT_REASON_LANE_PAUSED)
+                    .setBlocked(true))
             .build();
 
     assertThat(vez("explain", "orders", "acme").out())
         .containsPattern("billing +88 +0 +5s +.*pause.*, in 600 ms")
-        .contains("24 more lanes");
+        .containsPattern("declined .* attempt 1 of its first message")
+        .contains("23 more lanes");
   }
 
   @Test

@@ -194,7 +194,7 @@ public final class ExplainCommand extends BrokerCommand {
   }
 
   private static String reasonOf(LaneStatus lane) {
-    return lane.getReason() == WaitReason.WAIT_REASON_LANE_PAUSED && lane.getAttempts() > 0
+    return lane.getReason() == WaitReason.WAIT_REASON_LANE_PAUSED && lane.getBlocked()
         ? "attempt " + (lane.getAttempts() + 1) + " of its first message"
         : WaitTexts.of(lane.getReason(), "", LimitStatus.getDefaultInstance());
   }

@@ -18,8 +18,8 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "stop",
     description = {
-      "Tells a running job, or all of a tenant, to stop. This counts as a failed attempt.",
-      "Its tenant gets the slot back even if the handler hangs."
+      "Tells a running job, or all running jobs of a tenant, to stop.",
+      "This counts as a failed attempt. The tenant gets the slot back even if the handler hangs."
     },
     footer = {
       "",

@@ -440,8 +440,8 @@ class LanesTest {
         .isEqualTo(
             new LanePage(
                 List.of(
-                    new LanePage.Status("a", 2, 0, WaitReason.TURN, 0, 2_000, 0),
-                    new LanePage.Status("b", 1, 0, WaitReason.TURN, 0, 2_000, 0)),
+                    new LanePage.Status("a", 2, 0, WaitReason.TURN, 0, 2_000, false, 0),
+                    new LanePage.Status("b", 1, 0, WaitReason.TURN, 0, 2_000, false, 0)),
                 "c",
                 3));
     assertThat(

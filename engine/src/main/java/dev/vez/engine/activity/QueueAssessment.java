@@ -38,7 +38,7 @@ public final class QueueAssessment {
   /**
    * This many retrying messages are left from an outage if they far exceed the current failures.
    */
-  private static final long MANY_RETRYING = 100;
+  static final long MANY_RETRYING = 100;
 
   /**
    * @param backlog its pending and retrying messages

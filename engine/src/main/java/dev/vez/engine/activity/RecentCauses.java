@@ -37,6 +37,9 @@ final class RecentCauses {
   /** A cause that recurs this soon keeps its age, because a backlog can delay the next offer. */
   private static final long REMEMBERED_MILLIS = TimeUnit.MINUTES.toMillis(10);
 
+  /** The leases of a lost worker expire at different times. */
+  private static final long SAME_LOSS_MILLIS = TimeUnit.MINUTES.toMillis(1);
+
   /** The job of an event. */
   private record Job(MessageId id, String tenant, String error, boolean isDead) {}
 
@@ -46,6 +49,9 @@ final class RecentCauses {
   private record Key(Kind kind, String jobType, boolean isUnknownType, String owner) {}
 
   private final List<Cause> causes = new ArrayList<>();
+
+  /** Losses up to this time are attributed to a suspect that is gone, and not to its neighbours. */
+  private long explainedUntilMillis = Long.MIN_VALUE;
 
   int size() {
     return causes.size();
@@ -73,6 +79,9 @@ final class RecentCauses {
         Cause cause = add(key, new Job(id, tenant, error, isDead), mayGrow, nowMillis);
         cause.count = losses;
         cause.untilMillis = nowMillis + SUSPECT_MILLIS;
+        if (isDead) {
+          attributeLossesTo(cause);
+        }
       }
       case Lost _ -> {}
     }
@@ -100,16 +109,34 @@ final class RecentCauses {
 
   /**
    * Removes a cause that has ended, or else the rarest one of the tenant that has the most. So a
-   * tenant that invents types displaces only its own.
+   * tenant that invents types displaces only its own. Its suspects go last, because without them a
+   * neighbour would be blamed.
    */
   private void evict(long nowMillis) {
     List<String> tenants = causes.stream().map(each -> each.job.tenant).toList();
     causes.remove(
         Collections.min(
             causes.reversed(),
-            Comparator.comparing((Cause each) -> each.untilMillis > nowMillis)
+            Comparator.comparing((Cause each) -> isCurrent(each, nowMillis))
                 .thenComparingInt(each -> -Collections.frequency(tenants, each.job.tenant))
+                .thenComparing(each -> each.key.kind == Kind.WORKERS_LOST)
                 .thenComparingLong(each -> each.count)));
+  }
+
+  private boolean isCurrent(Cause cause, long nowMillis) {
+    return cause.untilMillis > nowMillis
+        && !(cause.isLiveSuspect() && cause.lastMillis <= explainedUntilMillis);
+  }
+
+  private void attributeLossesTo(Cause suspect) {
+    explainedUntilMillis = Math.max(explainedUntilMillis, suspect.lastMillis + SAME_LOSS_MILLIS);
+  }
+
+  private boolean isMainSuspect(Cause cause, long nowMillis) {
+    return cause.isLiveSuspect()
+        && causes.stream()
+            .filter(each -> each.isLiveSuspect() && isCurrent(each, nowMillis))
+            .allMatch(each -> each.count <= cause.count);
   }
 
   private void removeOld(long nowMillis) {
@@ -119,11 +146,17 @@ final class RecentCauses {
   /**
    * Notes that a job has ended or has used an attempt, so that it is no longer suspected or
    * declined. A suspect that has become a dead letter remains, unless it succeeds after a redrive.
+   * If the main suspect has not succeeded, the others are cleared until they lose another worker.
    *
    * @param type its type; null if that is not known
    */
   void resolved(MessageId id, boolean hasSucceeded, @Nullable String type, long nowMillis) {
     removeOld(nowMillis);
+    for (Cause each : causes) {
+      if (!hasSucceeded && each.job.id.equals(id) && isMainSuspect(each, nowMillis)) {
+        attributeLossesTo(each);
+      }
+    }
     causes.removeIf(
         each ->
             each.key.kind == Kind.WORKERS_LOST
@@ -150,7 +183,7 @@ final class RecentCauses {
   /** Returns the current causes, by kind and then the highest count first. */
   List<ProblemCause> read(long nowMillis) {
     return causes.stream()
-        .filter(each -> each.untilMillis > nowMillis)
+        .filter(each -> isCurrent(each, nowMillis))
         .map(each -> each.read(nowMillis))
         .sorted(Comparator.comparing(ProblemCause::kind).thenComparingLong(each -> -each.count()))
         .toList();
@@ -173,6 +206,10 @@ final class RecentCauses {
       this.job = job;
       firstMillis = nowMillis;
       unsuccessfulSinceMillis = nowMillis;
+    }
+
+    boolean isLiveSuspect() {
+      return key.kind == Kind.WORKERS_LOST && !job.isDead;
     }
 
     ProblemCause read(long nowMillis) {

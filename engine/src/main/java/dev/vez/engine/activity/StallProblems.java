@@ -45,8 +45,10 @@ final class StallProblems {
     String summary =
         (lane.isEmpty() ? "" : "The lane " + lane + " of ")
             + stall.tenant()
-            + " is blocked by a message with "
-            + counted(stall.count(), "failed attempt", "failed attempts");
+            + " is blocked by a message "
+            + (stall.count() == 0
+                ? "that was declined or has lost its worker"
+                : "with " + counted(stall.count(), "failed attempt", "failed attempts"));
     return new Problem(Kind.BLOCKED, true, summary, stall.tenant(), "", stall.millis(), lane, "");
   }
 }

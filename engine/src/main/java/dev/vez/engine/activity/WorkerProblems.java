@@ -37,9 +37,6 @@ record WorkerProblems(
   private static final long HELD_MILLIS = TimeUnit.MINUTES.toMillis(1);
   private static final long HELD_LONG_MILLIS = TimeUnit.MINUTES.toMillis(10);
 
-  /** The leases of a lost worker expire at different times. */
-  private static final long SAME_LOSS_MILLIS = TimeUnit.MINUTES.toMillis(1);
-
   /** Returns the causes that list a tenant, or all for null. */
   List<ProblemCause> causesOf(@Nullable String tenant) {
     return causes.stream()
@@ -62,23 +59,27 @@ record WorkerProblems(
     Problem held = heldSlots(status, isBacklog);
     Problem losses = losses(scope);
     Problem declines = declines(tenant);
-    boolean areWorkersHarmed = losses != null || !causes(Kind.HANDLERS_HANG, scope).isEmpty();
+    boolean hasSuspect = !liveSuspects(scope).isEmpty();
+    long retrying = status == null ? queue.counts().kinds().retrying() : status.retrying();
     found.removeIf(
         each ->
             switch (each.kind()) {
-              case BACKLOG ->
-                  held != null
-                      || areWorkersHarmed
-                      || !causes(Kind.DECLINED, each.tenant()).isEmpty();
-              case RETRYING -> areWorkersHarmed || declines != null;
+              case BACKLOG -> held != null || hasSuspect;
+              // The number of declined or lost jobs is unknown, so they explain only a few retries.
+              case RETRYING ->
+                  retrying < QueueAssessment.MANY_RETRYING && (hasSuspect || declines != null);
               default -> false;
             });
     Stream.of(held, losses, declines, hangs(scope)).filter(Objects::nonNull).forEach(found::add);
   }
 
-  /** Whether a job of a tenant may be holding up its lane without having failed. */
+  /** Whether a job of a tenant may be holding up its lane because its workers keep dying. */
   boolean holdsUpLane(String tenant) {
-    return lost.isOngoing(nowMillis) || !causes(Kind.DECLINED, tenant).isEmpty();
+    return !liveSuspects(tenant).isEmpty();
+  }
+
+  private List<ProblemCause> liveSuspects(@Nullable String tenant) {
+    return causes(Kind.WORKERS_LOST, tenant).stream().filter(each -> !each.isDead()).toList();
   }
 
   private List<ProblemCause> causes(Kind kind, @Nullable String tenant) {
@@ -165,19 +166,11 @@ record WorkerProblems(
           ? new Problem(Kind.WORKERS_LOST, false, summary, millis)
           : null;
     }
-    // A dead letter explains the losses that preceded it.
-    ProblemCause dead =
-        suspects.stream()
-            .filter(ProblemCause::isDead)
-            .min(Comparator.comparingLong(ProblemCause::lastAgoMillis))
-            .orElse(null);
-    List<ProblemCause> open =
-        suspects.stream()
-            .filter(
-                each ->
-                    dead == null || each.lastAgoMillis() < dead.lastAgoMillis() - SAME_LOSS_MILLIS)
-            .toList();
-    ProblemCause main = open.isEmpty() ? Objects.requireNonNull(dead) : open.getFirst();
+    List<ProblemCause> open = liveSuspects(null);
+    ProblemCause main =
+        open.isEmpty()
+            ? Collections.min(suspects, Comparator.comparingLong(ProblemCause::lastAgoMillis))
+            : open.getFirst();
     if (open.size() > 1 && open.get(1).count() == main.count()) {
       String summary = open.size() + " jobs are suspected of killing their workers";
       return new Problem(Kind.WORKERS_LOST, true, summary, millis);

@@ -37,8 +37,10 @@ import org.jspecify.annotations.Nullable;
  */
 public final class RequestValidator {
 
+  /** Maximum length of a job type, in bytes of UTF-8. */
+  public static final int TYPE_BYTES_MAX = 128;
+
   private static final int QUEUE_NAME_LENGTH_MAX = 255;
-  private static final int TYPE_BYTES_MAX = 128;
 
   /** Maximum size of a cron expression, and of a time zone. */
   private static final int RULE_BYTES_MAX = 256;

@@ -7,6 +7,7 @@ import dev.vez.domain.command.Command;
 import dev.vez.domain.command.CommandOutcome;
 import dev.vez.domain.command.FailLeases;
 import dev.vez.domain.command.NackMessage;
+import dev.vez.domain.command.NackVerdict;
 import dev.vez.domain.command.PublishMessages;
 import dev.vez.domain.command.RunSchedules;
 import dev.vez.domain.command.StopJob;
@@ -198,6 +199,12 @@ public final class QueueMetrics {
   private static void countNack(
       NackMessage nack, CommandOutcome outcome, Map<QueueEvent, Long> tally) {
     switch (outcome) {
+      case NackMessage.Dropped _
+          when !nack.isAbandoned() && nack.verdict() instanceof NackVerdict.Snooze ->
+          add(tally, QueueEvent.SNOOZED, 1);
+      case NackMessage.Dropped _
+          when !nack.isAbandoned() && nack.verdict() instanceof NackVerdict.Decline ->
+          add(tally, QueueEvent.DECLINED, 1);
       case NackMessage.Retried _, NackMessage.Paused _, NackMessage.Dropped _ ->
           addFailed(tally, nack.kind(), 1, 0);
       case NackMessage.DeadLettered _ -> addFailed(tally, nack.kind(), 1, 1);

@@ -364,7 +364,7 @@ public final class MessagingService implements Messaging, HookEffectHandler {
             nack.report(),
             Utf8.cut(nack.stackTrace(), NackMessage.STACK_TRACE_BYTES_MAX),
             nack.isAbandoned(),
-            Utf8.cut(nack.jobType(), NackMessage.JOB_TYPE_BYTES_MAX));
+            Utf8.cut(nack.jobType(), RequestValidator.TYPE_BYTES_MAX));
     return verdict == null
         ? nackWithScript(queue, command)
         : submitted(new PendingSettlement.Nack(queue, command));

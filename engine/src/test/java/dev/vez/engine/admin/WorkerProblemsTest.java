@@ -2,6 +2,7 @@ package dev.vez.engine.admin;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.vez.domain.command.ChangeMessage;
 import dev.vez.domain.config.Setting;
 import dev.vez.domain.config.Settings;
 import dev.vez.domain.config.SettingsChange;
@@ -12,6 +13,7 @@ import dev.vez.domain.message.WorkReport;
 import dev.vez.engine.RecordingSink;
 import dev.vez.engine.TestNode;
 import dev.vez.ports.api.Diagnosis;
+import dev.vez.ports.api.Peek;
 import dev.vez.ports.api.Problem;
 import dev.vez.ports.api.Problem.Kind;
 import dev.vez.ports.api.ProblemCause;
@@ -31,6 +33,9 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** What operators are told about jobs that are declined, hang, hold slots or kill their worker. */
 class WorkerProblemsTest {
@@ -154,13 +159,103 @@ class WorkerProblemsTest {
     assertThat(explain(null).causes()).isEmpty();
   }
 
-  @Test
-  void shouldNotBlameTheLaneOfADeclinedJob() {
+  @ParameterizedTest
+  @CsvSource({"order-7, The lane order-7 of acme", "'', acme"})
+  void shouldReportADeclinedJobThatBlocksAnOrderedBacklogAfterTenMinutes(
+      String lane, String subject) {
     set(Target.ofQueue(QUEUE), Setting.KEEP_ORDER, true);
-    publish(content("acme", "report").withLane("order-7"), 2);
-    new Worker(1).declineReportsFor(11 * MINUTE);
+    set(Target.ofQueue(QUEUE), Setting.PER_TENANT_CONCURRENCY, 1L);
+    publish(content("acme", "report").withLane(lane), 2);
+    Worker old = new Worker(1);
+    old.declineReportsFor(9 * MINUTE);
+    assertThat(kinds()).doesNotContain(Kind.BLOCKED);
 
-    assertThat(only(null).kind()).isEqualTo(Kind.DECLINED);
+    old.declineReportsFor(2 * MINUTE);
+    assertThat(kinds()).containsExactly(Kind.DECLINED, Kind.BLOCKED);
+    assertThat(problems(null).getLast().summary())
+        .isEqualTo(subject + " is blocked by a message that was declined or has lost its worker");
+  }
+
+  @Test
+  void shouldNotLetADeclinedJobHideTheRetriesOfAnOutage() {
+    publish("acme", "report", 1);
+    publish("zenith", "mail", 100);
+    Worker worker = new Worker(101);
+    for (Delivery job : List.copyOf(worker.sink.deliveries()).subList(1, 101)) {
+      worker.nack(job, "down", new Verdict.RetryAfter(60 * MINUTE), false);
+    }
+    pass(4 * MINUTE);
+    publish("zenith", "mail", 1);
+    worker.ack(worker.latest());
+    worker.nack(worker.sink.deliveries().getFirst(), "", new Verdict.Decline(true), false);
+
+    assertThat(kinds()).contains(Kind.DECLINED, Kind.RETRYING);
+  }
+
+  @Test
+  void shouldNotLetAnAbandonedHandlerHideABacklog() {
+    publish("acme", "export", 1);
+    Worker worker = new Worker(1);
+    publish("zenith", "mail", 2);
+    pass(2 * MINUTE);
+    worker.nack(worker.latest(), "timed out", null, /* isAbandoned= */ true);
+
+    assertThat(kinds()).containsExactly(Kind.HANDLERS_HANG, Kind.BACKLOG, Kind.RETRYING);
+  }
+
+  @Test
+  void shouldNotLetASingleLossHideABacklog() {
+    set(Target.ofQueue(QUEUE), Setting.VISIBILITY_TIMEOUT, 10_000L);
+    publish("acme", "", 1);
+    crash(1);
+    var _ = new Worker(0);
+    pass(2 * MINUTE);
+
+    assertThat(kinds()).containsExactly(Kind.WORKERS_LOST, Kind.BACKLOG);
+  }
+
+  @Test
+  void shouldNotLetATenantDisplaceItsOwnSuspect() {
+    set(Target.ofQueue(QUEUE), Setting.VISIBILITY_TIMEOUT, 10_000L);
+    publish("hostile", "", 1);
+    for (int i = 0; i < 3; i++) {
+      crash(1);
+    }
+    pass(MINUTE);
+    set(Target.ofQueue(QUEUE), Setting.VISIBILITY_TIMEOUT, 600 * MINUTE);
+    Worker worker = new Worker(2);
+    for (int i = 0; i < 16; i++) {
+      publish("hostile", "type-" + i, 1);
+      for (int declines = 0; declines < 4; declines++) {
+        worker.nack(worker.latest(), "", new Verdict.Decline(true), false);
+        pass(500);
+      }
+      worker.ack(worker.latest());
+    }
+
+    assertThat(worst().summary()).startsWith("A job of hostile may be killing workers");
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"DEAD_LETTER", "DELETE"})
+  void shouldNotBlameTheNeighbourOfASuspectThatWasRemoved(ChangeMessage.Action repair) {
+    set(Target.ofQueue(QUEUE), Setting.VISIBILITY_TIMEOUT, 10_000L);
+    publish("acme", "", 1);
+    publish("zenith", "", 1);
+    for (int i = 0; i < 3; i++) {
+      crash(2);
+    }
+    var maintenance = node.services().maintenance();
+    Peek peek = new Peek(QUEUE, null, "acme", "", "", 1, false);
+    String place = node.accepted(maintenance.peek(peek)).messages().getFirst().place();
+
+    node.accepted(maintenance.changeMessage(QUEUE, place, repair));
+    assertThat(losses().isCritical()).isFalse();
+    assertThat(explain(null).causes()).isEmpty();
+
+    pass(MINUTE);
+    crash(1);
+    assertThat(losses().summary()).as("after a loss of its own").startsWith("A job of zenith may");
   }
 
   @Test
@@ -372,6 +467,10 @@ class WorkerProblemsTest {
 
   private List<Problem> problems(@Nullable String tenant) {
     return explain(tenant).problems();
+  }
+
+  private List<Kind> kinds() {
+    return problems(null).stream().map(Problem::kind).toList();
   }
 
   private Problem only(@Nullable String tenant) {

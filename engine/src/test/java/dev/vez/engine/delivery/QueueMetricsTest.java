@@ -3,9 +3,14 @@ package dev.vez.engine.delivery;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.vez.domain.id.MessageId;
+import dev.vez.domain.message.LeasedMessage;
+import dev.vez.domain.message.WorkReport;
 import dev.vez.engine.RecordingSink;
 import dev.vez.engine.TestNode;
 import dev.vez.ports.delivery.Delivery;
+import dev.vez.ports.delivery.SettleInput;
+import dev.vez.ports.delivery.Settlement;
+import dev.vez.ports.delivery.Verdict;
 import org.junit.jupiter.api.Test;
 
 /** Metrics about messages. */
@@ -30,6 +35,31 @@ class QueueMetricsTest {
         .containsEntry("orders LEASED", 3L)
         .containsEntry("orders ACKED", 1L)
         .containsEntry("orders NACKED", 1L);
+  }
+
+  @Test
+  void shouldNotCountASnoozeOrDeclineOfACancelledJobAsAFailedAttempt() {
+    TestNode node = TestNode.withQueue("orders");
+    node.published("orders", "a");
+    node.published("orders", "b");
+    RecordingSink sink = node.consume("orders", 10);
+    node.scheduler.runReady();
+    node.accepted(node.services().maintenance().cancelAll("orders", "default"));
+
+    nack(node, sink.deliveries().getFirst(), new Verdict.Snooze(1_000));
+    nack(node, sink.deliveries().getLast(), new Verdict.Decline(true));
+
+    assertThat(node.telemetry.sums())
+        .containsEntry("orders SNOOZED", 1L)
+        .containsEntry("orders DECLINED", 1L)
+        .doesNotContainKey("orders NACKED");
+  }
+
+  private static void nack(TestNode node, Delivery job, Verdict verdict) {
+    LeasedMessage leased = new LeasedMessage(job.message().id(), job.lease());
+    Settlement nack = new Settlement.Nack(leased, "", WorkReport.NONE, verdict);
+    node.accepted(node.services().messaging().settle(SettleInput.of("orders", nack)));
+    node.scheduler.runReady();
   }
 
   @Test

@@ -125,6 +125,7 @@ public final class ExplainResponses {
               .setRunning(lane.leased())
               .setReason(reason(lane.reason()))
               .setWaitedMs(lane.waitedMillis())
+              .setBlocked(lane.isBlocked())
               .setAttempts(lane.attempts());
       if (lane.waitMicros() > 0) {
         converted.setWaitMs(Math.ceilDiv(lane.waitMicros(), 1_000));

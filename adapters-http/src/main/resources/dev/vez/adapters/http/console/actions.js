@@ -1,5 +1,5 @@
 // Action buttons. Shown only if the broker's console.actions setting is true and the API key permits the action.
-import { call, callForLong, forget, orElse, peek } from './api.js';
+import { call, callForLong, forget, peek } from './api.js';
 import { currentCounts } from './counts.js';
 import { h } from './dom.js';
 import { argument, count, counted, isForDeadLetters, number, sourceOf } from './text.js';
@@ -240,10 +240,16 @@ export const stopAll = target =>
     run: async () => {
       const request = { ...target, state: 'MESSAGE_STATE_RUNNING' };
       const { messages: jobs } = await peek(request, { wanted: Infinity, pages: COUNTED_PAGES });
-      // A job that has ended meanwhile is not found.
-      for (const { message } of jobs)
-        await call('vez.v1.VezAdmin/StopJob', { queue: target.queue, messageId: message.id }).catch(orElse({}));
-      return `Stop requested for ${messages(jobs.length, target, 'job')}.`;
+      let stopped = 0;
+      for (const { message } of jobs) {
+        try {
+          await call('vez.v1.VezAdmin/StopJob', { queue: target.queue, messageId: message.id });
+          stopped++;
+        } catch (failure) {
+          if (failure.code !== 'not_found') throw failure; // A job that has ended meanwhile is not found.
+        }
+      }
+      return `Stop requested for ${messages(stopped, target, 'job')}.`;
     },
   });
 

@@ -63,15 +63,15 @@ export async function lane(target, options) {
   ];
 }
 
-/** The section about the first message of a paused lane or tenant; false unless that message has failed. */
+/** The section about the first message of a paused lane or tenant; false unless that message awaits a retry. */
 export async function blockingMessage(target) {
   const [first] = (await readPage(target, LISTS.pending, undefined, 1)).messages;
   return (
-    first?.message.metadata.attempts > 0 &&
+    (first?.message.metadata.attempts > 0 || first?.declines > 0 || first?.losses > 0) &&
     section(
       'First message',
       'the others wait for its next attempt',
-      h('p', { class: 'error' }, first.error),
+      first.error && h('p', { class: 'error' }, first.error),
       h(
         'div',
         { class: 'controls' },

@@ -72,11 +72,14 @@ export function decode(base64) {
 export const stateOf = ({ state }) => state.replace('MESSAGE_STATE_', '');
 
 /** Whether a lane waits for the retry of its first message. */
-export const isBlocked = ({ reason, attempts }) => reason === 'WAIT_REASON_LANE_PAUSED' && attempts > 0;
+export const isBlocked = ({ reason, blocked }) => reason === 'WAIT_REASON_LANE_PAUSED' && Boolean(blocked);
 
 /** Says what a tenant or lane does, without its name: for example "is waiting for its turn". */
 export function reason(status) {
-  if (isBlocked(status)) return `is blocked by a message with ${counted(status.attempts, 'failed attempt')}`;
+  if (isBlocked(status))
+    return status.attempts > 0
+      ? `is blocked by a message with ${counted(status.attempts, 'failed attempt')}`
+      : 'is blocked by a message that was declined or has lost its worker';
   switch (status.reason?.replace('WAIT_REASON_', '')) {
     case 'NO_MESSAGES':
       return 'has no pending messages';

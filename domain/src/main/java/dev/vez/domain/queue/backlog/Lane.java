@@ -200,6 +200,7 @@ final class Lane {
     }
     MessageMetadata next = pending == 0 ? null : next();
     long waitedMillis = next == null ? 0 : Math.max(0, wallMillis - next.publishedAtMillis());
+    boolean isBlocked = next != null && next.isRetry() && hasRetryPause();
     return new LanePage.Status(
         before.lane(),
         pending,
@@ -207,7 +208,8 @@ final class Lane {
         reason,
         waitMicros,
         waitedMillis,
-        next != null && hasRetryPause() ? next.attempts() : 0);
+        isBlocked,
+        next != null && isBlocked ? next.attempts() : 0);
   }
 
   private MessageMetadata next() {

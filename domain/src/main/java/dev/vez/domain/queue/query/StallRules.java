@@ -135,13 +135,15 @@ final class StallRules {
   }
 
   @Nullable Stall ofLane(Flow flow, LanePage.Status lane) {
-    return ofHead(flow, lane.name(), lane.attempts(), lane.waitedMillis());
+    return lane.isBlocked()
+        ? ofHead(flow, lane.name(), lane.attempts(), lane.waitedMillis())
+        : null;
   }
 
   @Nullable Stall ofFlow(Flow flow, long nowMicros) {
     MessageMetadata head =
         flow.limits.hasRetryPause() && flow.pending() > 0 ? FlowReader.readNext(flow) : null;
-    return head == null
+    return head == null || !head.isRetry()
         ? null
         : ofHead(
             flow,
@@ -150,8 +152,9 @@ final class StallRules {
             Math.max(0, group.wallMillisAt(nowMicros) - head.publishedAtMillis()));
   }
 
+  /** Declines and losses are normal during a deployment, so they always get the grace period. */
   private static @Nullable Stall ofHead(Flow flow, String lane, int failures, long millis) {
-    return failures >= (millis < GRACE_MILLIS ? MANY_FAILURES : 1) && !isPausedOnPurpose(flow)
+    return (failures >= MANY_FAILURES || millis >= GRACE_MILLIS) && !isPausedOnPurpose(flow)
         ? new Stall(Stall.Kind.HEAD_OF_LINE, flow.tenant, lane, failures, millis)
         : null;
   }

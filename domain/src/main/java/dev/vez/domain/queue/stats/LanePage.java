@@ -20,8 +20,9 @@ public record LanePage(List<Status> lanes, String next, long total) {
    * @param waitMicros log time until its pause ends or its rate allows a delivery, in microseconds;
    *     0 for other reasons
    * @param waitedMillis how long its next message has been pending; 0 if there is none
-   * @param attempts failed attempts of its next message if the lane waits for its retry; otherwise
-   *     0
+   * @param isBlocked whether it waits for the retry of its next message, which has failed, was
+   *     declined or has lost its worker
+   * @param attempts failed attempts of that message; 0 unless the lane is blocked
    */
   public record Status(
       String name,
@@ -30,5 +31,6 @@ public record LanePage(List<Status> lanes, String next, long total) {
       DeliveryStatus.WaitReason reason,
       long waitMicros,
       long waitedMillis,
+      boolean isBlocked,
       int attempts) {}
 }

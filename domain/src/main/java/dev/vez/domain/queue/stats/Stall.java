@@ -19,7 +19,10 @@ public record Stall(Kind kind, String tenant, String name, long count, long mill
     SKIPPING_SCHEDULE,
     /** A schedule is due, but its run cannot be published. */
     OVERDUE_SCHEDULE,
-    /** A failing message blocks its lane or flow. Counts its failed attempts. */
+    /**
+     * A message blocks its lane or flow. Counts its failed attempts: 0 if it was only declined or
+     * lost.
+     */
     HEAD_OF_LINE
   }
 }

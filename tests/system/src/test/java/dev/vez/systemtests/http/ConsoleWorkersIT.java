@@ -74,10 +74,44 @@ final class ConsoleWorkersIT {
 
     browser.click("Stop jobs of acme");
     browser.await("Stop 2 running jobs of acme in held");
+    denyNextStop();
+    browser.click("Stop jobs of acme");
+    browser.await("The key was revoked");
     browser.click("Stop jobs of acme");
     browser.await("Stop requested for 2 jobs of acme");
     browser.clickFirst(".title p a");
     browser.await("2 running jobs[\\s\\S]+Stop jobs of acme");
+  }
+
+  private static void denyNextStop() {
+    browser.evaluate(
+        """
+        {
+          const real = fetch;
+          window.fetch = async (path, options) => {
+            if (!path.endsWith('StopJob')) return real(path, options);
+            window.fetch = real;
+            return Response.json({ code: 'permission_denied', message: 'The key was revoked' }, { status: 403 });
+          };
+        }
+        """);
+  }
+
+  @Test
+  void shouldOfferToSkipADeclinedJobThatBlocksItsLane() throws IOException, InterruptedException {
+    declare("ordered", "'keepOrder': true");
+    api.call(
+        ApiClient.PUBLISH, "{'queue': 'ordered', 'messages': [{'tenant': 'acme', 'lane': 'a'}]}");
+    // This many declines delay the next offer by more than 20 seconds.
+    for (int i = 0; i < 45; i++) {
+      api.call("vez.v1.VezAdmin/RetryMessages", "{'queue': 'ordered'}");
+      api.nackNext("ordered", "'decline': {'unknownType': true}");
+    }
+
+    browser.open(
+        "http://localhost:" + broker.httpPort() + "/#/queues/ordered/tenants/acme/lanes/a");
+    browser.await("is blocked by a message that was declined[\\s\\S]+Move to dead letters");
+    assertThat(browser.text()).doesNotContain("Resume");
   }
 
   @Test
