@@ -315,8 +315,7 @@ class LanesTest {
     Deliver job = only();
 
     group.apply(
-        new ReleaseLeases(
-            QUEUE, List.of(new LeasedMessage(job.message().id(), job.lease())), false));
+        new ReleaseLeases(QUEUE, List.of(new LeasedMessage(job.message().id(), job.lease()))));
     assertThat(labelsOfFlow()).as("the front").containsExactly("a2");
     assertThat(peek(QUEUE, "a")).containsExactly("a1", "a2");
     group.apply(group.grant(consumer, 10, LeaseId.NONE));

@@ -192,7 +192,10 @@ final class RandomWorkload {
         }
         case 1 -> {
           return random.nextBoolean()
-              ? new ReleaseLeases(deliver.queue(), andMore(deliver), random.nextBoolean())
+              ? new ReleaseLeases(
+                  deliver.queue(),
+                  andMore(deliver),
+                  ReleaseLeases.Cause.values()[random.nextInt(3)])
               : new KeepLeases(
                   deliver.queue(),
                   andMore(deliver),
