@@ -28,6 +28,7 @@ class Attempt {
   execution; // The shell's own data about the job.
   state = State.PREFETCHED;
   arrivalTick = 0;
+  isSingle = false; // Whether its queue or its type allows only one attempt.
   needsClaim = false; // Whether it must not start before the broker has confirmed an extension.
   startedAt = 0; // When it was handed to the shell, and then when its handler was called.
   hasBegun = false; // Whether its handler has been called.

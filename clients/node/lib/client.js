@@ -390,6 +390,10 @@ class Client {
     if (isHung || (signalledAt !== undefined && this.#hasAbandonedHandlers)) {
       setTimeout(() => {
         this.#warn('Exiting because handlers ignored the stop signal');
+        // Node.js would wait for a call that hangs in libuv's thread pool, such as a read from a dead mount.
+        if (process.getActiveResourcesInfo().some((each) => /^(FSReq|Get\w+InfoReq)/.test(each))) {
+          process.on('exit', () => process.kill(process.pid, 'SIGKILL'));
+        }
         process.exit(1);
       }, EXIT_MS).unref();
     }

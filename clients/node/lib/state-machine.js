@@ -235,9 +235,9 @@ class WorkerStateMachine {
       }
       const attempt = new Attempt(delivery, now);
       attempt.arrivalTick = this.#ticks;
+      attempt.isSingle = delivery.maxAttempts === 1 || this.#shell.allowsOneAttempt(delivery.message.type);
       // A report of the start could be lost with the worker or the leader, but an extension is durable.
-      const isSingle = delivery.maxAttempts === 1 || this.#shell.allowsOneAttempt(delivery.message.type);
-      attempt.needsClaim = isSingle || delivery.losses > 0;
+      attempt.needsClaim = attempt.isSingle || delivery.losses > 0;
       this.#attempts.set(attempt.id, attempt);
       this.#prefetched.push(attempt);
     }
@@ -368,8 +368,9 @@ class WorkerStateMachine {
     if (attempt.hasNewProgress) {
       this.#outbound.extend(attempt); // The next attempt needs it.
     }
-    if (attempt.stopReason === 'shutdown' || attempt.stopReason === 'lease_lost') {
-      this.#release(attempt); // The failure is not the job's fault.
+    // The failure is not the job's fault, but a job with a single attempt must not start again.
+    if ((attempt.stopReason === 'shutdown' || attempt.stopReason === 'lease_lost') && !attempt.isSingle) {
+      this.#release(attempt);
       return;
     }
     const type = attempt.delivery.message.type.slice(0, 128);

@@ -225,6 +225,24 @@ def test_each_thread_keeps_its_own_cache_connection(tasks):
     assert used_caches[0] is used_caches[1] is not inherited
 
 
+old_name = add
+
+
+def test_renamed_task_runs_under_its_old_name(tasks):
+    message = vez.Message(tasks.queue, {"task": f"{__name__}.old_name", "args": [1, 2], "kwargs": {}}, keep=1)
+    assert vez.testing.run(default_task_backend.handle, message).result["value"] == 3
+
+
+@task
+async def wait_for_ever():
+    await asyncio.Event().wait()
+
+
+def test_stop_signal_cancels_an_async_task(tasks):
+    job = vez.testing.job(tasks(wait_for_ever).message(), stop_reason="timeout")
+    assert isinstance(vez.testing.run(default_task_backend.handle, job).error, vez.Stopped)
+
+
 def test_wrong_configuration(broker):
     with pytest.raises(ImproperlyConfigured, match="kep"), Tasks(broker, kep=1).settings:
         add.get_backend()

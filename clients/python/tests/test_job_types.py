@@ -12,6 +12,8 @@ from typing import Any
 from uuid import UUID
 
 import pydantic
+from typing import Annotated
+
 import pytest
 from harness import PATIENCE, throw
 from typing_extensions import TypedDict
@@ -95,6 +97,14 @@ def test_invalid_payload_is_declined_without_its_values(name, payload):
     nack = _handler.run(vez.route(bill.handler(echo), ping.handler(echo)), job)._settlement()
     assert nack.HasField("decline") and not nack.decline.unknown_type
     assert nack.error.startswith("invalid payload") and "s3cret" not in str(nack)
+
+
+def test_error_of_a_validator_declines_the_job():
+    from pydantic import AfterValidator
+
+    job_type = vez.JobType("t", Annotated[str, AfterValidator(lambda name: {"old": "old"}[name])], queue="q")
+    with pytest.raises(AssertionError, match=r"a validator raised KeyError$"):
+        testing.run(job_type.handler(echo), vez.Message("q", b'"new"', type="t"))
 
 
 def test_only_dict_works_without_pydantic(monkeypatch):

@@ -2,6 +2,7 @@
 
 import asyncio
 import contextvars
+import decimal
 import sys
 import threading
 from contextlib import suppress
@@ -86,6 +87,26 @@ def test_program_ends_if_too_many_handlers_hang(skip, broker, client, queue, cap
         assert error.value.reason == "HANDLERS_HUNG"
 
 
+def test_async_job_is_abandoned_if_its_thread_hangs(skip, broker, client, queue, release):
+    async def handle(job):
+        try:
+            await asyncio.to_thread(release.wait)
+        finally:
+            skip(5)
+
+    async def main():
+        async with vez.AsyncClient(broker.address) as worker:
+            worker.consume(queue, handle)
+            try:
+                return await asyncio.to_thread(broker.failure, queue)
+            finally:
+                release.set()
+
+    client.declare_queue(queue, timeout=1, max_attempts=1)
+    client.publish(queue, b"")
+    assert "was abandoned" in asyncio.run(main())
+
+
 def test_heartbeat_needs_no_broker_but_a_ticking_worker(skip, monkeypatch, tmp_path):
     file = tmp_path / "missing" / "heartbeat"
     monkeypatch.setenv("VEZ_HEARTBEAT_FILE", str(file))
@@ -108,9 +129,12 @@ def test_job_starts_with_the_context_of_consume_and_the_hook_gets_its_own(broker
     def handle(job):
         seen.put(("handler", user.get()))
         user.set(job.tenant)
+        assert decimal.getcontext().prec > 2
+        decimal.getcontext().prec = 2
 
     def start():
         user.set("worker")
+        decimal.getcontext()
         client.consume(queue, handle)
 
     with vez.Client(broker.address, on_outcome=lambda *_: seen.put(("hook", user.get()))) as client:
@@ -118,6 +142,7 @@ def test_job_starts_with_the_context_of_consume_and_the_hook_gets_its_own(broker
         for tenant in ("acme", "zenith"):
             client.publish(queue, b"", tenant=tenant)
             assert [seen.get(timeout=PATIENCE) for _ in range(2)] == [("handler", "worker"), ("hook", tenant)]
+    assert broker.depth(queue + ".dlq") == 0
 
 
 @pytest.mark.parametrize(

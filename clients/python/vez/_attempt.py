@@ -47,6 +47,7 @@ class Attempt:
 
     state = State.PREFETCHED
     arrival_tick = 0
+    is_single = False  # Whether its queue or its type allows only one attempt.
     needs_claim = False  # Whether it must not start before the broker has confirmed an extension.
     started_at = 0  # When it was handed to the shell, and then when its handler was called.
     has_begun = False  # Whether its handler has been called.

@@ -62,6 +62,8 @@ class Execution:
         assert self._attempt
         self.job = job_of(self._attempt.delivery, self.signal)
         self.job._effects.worker = self
+        if decimal := sys.modules.get("decimal"):  # Its context variable is mutable, so copies would share it.
+            decimal.setcontext(decimal.getcontext().copy())
         self.observation = Observation(self.job)
         return self.observation
 

@@ -206,20 +206,22 @@ def _failed(subject: str, job: Job, error: BaseException) -> HandlerResult:
 
 def _describe(error: BaseException) -> str:
     """Returns the text of an error, followed by its causes and the members of a group."""
-    errors, texts = [error], []
+    errors = [error]
+    texts: list[str] = []
     for each in errors:
         name = type(each).__name__
         try:
             text = str(each)[:_ERROR_BYTES_MAX]
-            texts.append(text if isinstance(each, Decline) else f"{name}: {text}")
+            if not any(each is argument for known in errors for argument in known.args):  # As in Permanent(error).
+                texts.append(text if isinstance(each, Decline) else f"{name}: {text}")
             context = None if each.__suppress_context__ else each.__context__
             members = getattr(each, "exceptions", ()) if isinstance(each, _GROUP) else ()
             for cause in (*members[:_CAUSES_MAX], each.__cause__ or context):
-                is_repeated = any(cause is known for known in errors) or any(cause is arg for arg in each.args)
-                if cause is not None and not is_repeated and len(errors) <= _CAUSES_MAX:
+                if cause is not None and not any(cause is known for known in errors) and len(errors) <= _CAUSES_MAX:
                     errors.append(cause)
         except BaseException:  # Printing an error runs code of the application.
             texts.append(name)
+    texts = texts or [type(error).__name__]
     share = max(_ERROR_BYTES_MAX // len(texts), _ERROR_BYTES_MAX // 4)  # A long text must not hide its cause.
     return "; caused by ".join([*(each[:share] for each in texts[:-1]), texts[-1]])
 

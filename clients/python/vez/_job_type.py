@@ -89,6 +89,8 @@ class JobType(Generic[_Payload]):
                 payload = self._codec.decode(job.payload)
             except ValueError as error:
                 raise Decline(str(error)) from None
+            except Exception as error:  # A validator's own error, whose text may quote the payload.
+                raise Decline(f"invalid payload: a validator raised {type(error).__name__}") from None
             self._apply_limits(job)
             job._effects.encode_result = self._codec.encode_result
             return function(job, payload)

@@ -8,9 +8,10 @@ import logging
 import threading
 import time
 from contextlib import suppress
+from contextvars import copy_context
 from dataclasses import dataclass
 from functools import partial
-from typing import Callable
+from typing import Any, Callable
 
 from . import _arguments, _handler, _process
 from ._actions import OutcomeKind
@@ -95,48 +96,55 @@ class Reporter:
     def __init__(self, runner: Runner, hook: OutcomeHook | None) -> None:
         self._runner = runner
         self._hook = hook
-        self._calls = _process.new_queue()
-        self._threads: list[threading.Thread] = []
+        self._records = _process.new_queue()  # Separate, so that a hook that hangs cannot silence the log.
+        self._hooks = _process.new_queue()
+        self._threads: list[tuple[threading.Thread, Any]] = []
 
     def open(self, name: str, concurrency: int) -> None:
-        for _ in range(min(concurrency, _THREADS_MAX)):
-            thread = threading.Thread(target=self._work, name=name, daemon=True)
+        for calls in [self._records] + [self._hooks] * min(concurrency, _THREADS_MAX):
+            thread = threading.Thread(target=_work, args=[calls], name=name, daemon=True)
             thread.start()
-            self._threads.append(thread)
+            self._threads.append((thread, calls))
 
     @property
     def is_backlogged(self) -> bool:
-        return bool(self._calls.qsize() > _BACKLOG_MAX)
+        return bool(self._records.qsize() + self._hooks.qsize() > _BACKLOG_MAX)
 
     def log(self, level: int, text: str, fields: dict[str, object]) -> None:
-        self._calls.put(partial(_LOG.log, level, "%s.", text, extra=fields))
+        self._records.put(partial(_LOG.log, level, "%s.", text, extra=fields))
 
     def outcome(self, execution: Execution, outcome: Outcome) -> None:
         if outcome.error or self._hook or execution.job._effects.on_outcome or execution.observation.is_recording:
-            self._calls.put(partial(execution.observation.context.copy().run, self._report, execution, outcome))
+            self._records.put(partial(execution.observation.context.copy().run, self._record, execution, outcome))
 
-    def _report(self, execution: Execution, outcome: Outcome) -> None:
-        job, observation = execution.job, execution.observation
+    def _record(self, execution: Execution, outcome: Outcome) -> None:
         assert execution.result
-        record(observation, execution.result, outcome)
+        record(execution.observation, execution.result, outcome)
+        if self._hook or execution.job._effects.on_outcome:
+            self._hooks.put(partial(copy_context().run, self._call_hooks, execution, outcome))
+
+    def _call_hooks(self, execution: Execution, outcome: Outcome) -> None:
+        job, observation = execution.job, execution.observation
         for hook in filter(None, (job._effects.on_outcome, self._hook)):
             try:
                 self._runner.call_hook(partial(hook, job, outcome))
             except BaseException:
                 _LOG.exception("%s: on_outcome failed", observation.subject, extra=observation.fields)
 
-    def _work(self) -> None:
-        while call := self._calls.get():
-            with suppress(BaseException):  # Logging runs code of the application.
-                call()
-            del call  # An idle thread would keep the payload.
-
     def close(self, seconds: float) -> None:
         """Waits for the remaining reports."""
         deadline = time.monotonic() + seconds
-        for _ in self._threads:
-            self._calls.put(None)
-        for thread in self._threads:
-            thread.join(max(0, deadline - time.monotonic()))
-        if any(each.is_alive() for each in self._threads):
+        for group in (self._threads[:1], self._threads[1:]):  # Records first, because they lead to hooks.
+            for _, calls in group:
+                calls.put(None)
+            for thread, _ in group:
+                thread.join(max(0, deadline - time.monotonic()))
+        if any(each.is_alive() for each, _ in self._threads):
             _LOG.warning("The worker has ended without waiting for on_outcome, which has not returned in time.")
+
+
+def _work(calls: Any) -> None:
+    while call := calls.get():
+        with suppress(BaseException):  # Logging runs code of the application.
+            call()
+        del call  # An idle thread would keep the payload.

@@ -10,7 +10,7 @@ from concurrent.futures import Future
 from contextlib import suppress
 from functools import partial
 from queue import Empty, SimpleQueue
-from typing import Callable
+from typing import Any, Callable
 
 from . import _process
 from ._execution import Execution
@@ -18,6 +18,9 @@ from ._handler import Handler, HandlerResult
 
 # The runner whose handler or outcome hook is the caller.
 current: contextvars.ContextVar[Runner | None] = contextvars.ContextVar("vez_runner", default=None)
+
+# The calls of the current async job that are running in the loop's default executor.
+_thread_calls: contextvars.ContextVar[set[Future[None]] | None] = contextvars.ContextVar("vez_calls", default=None)
 
 
 class Runner:
@@ -123,9 +126,13 @@ class Tasks(Runner):
         super().__init__(handler)
         self._loop = asyncio.get_running_loop()
         self._tasks: dict[Execution, asyncio.Task[HandlerResult | None]] = {}  # Only used on the loop.
+        _track_thread_calls(self._loop)
 
     def start(self, execution: Execution) -> None:
+        calls: set[Future[None]] = set()
+
         def begin() -> None:
+            _thread_calls.set(calls)
             task = self._loop.create_task(execution.run_async(self._handler), name=f"vez-{execution.id}")
             self._tasks[execution] = task
             task.add_done_callback(end)
@@ -138,7 +145,15 @@ class Tasks(Runner):
                 if not execution.has_begun:
                     return self.start(execution)
                 result = HandlerResult("retry", error=error, _text="stopped (interrupted)")
-            execution.end(result)
+            finish(result)
+
+        def finish(result: HandlerResult | None, *_: object) -> None:
+            """A cancellation does not stop ``asyncio.to_thread``. So the job lasts, and may be abandoned."""
+            running = [each for each in calls.copy() if not each.done()] if execution.signal else []
+            if running:
+                running[0].add_done_callback(partial(finish, result))
+            else:
+                execution.end(result)
 
         self._on_loop(begin)
 
@@ -169,7 +184,30 @@ class Tasks(Runner):
 
     def _on_loop(self, action: Callable[[], object]) -> None:
         with suppress(RuntimeError):  # The loop is closed, which has_ended reports.
-            self._loop.call_soon_threadsafe(action, context=self._context)
+            self._loop.call_soon_threadsafe(action, context=self._context.copy())
+
+
+def _track_thread_calls(loop: Any) -> None:
+    """Wraps the loop's run_in_executor, which is the only place where a job's thread can be told from others."""
+    run_in_executor = loop.run_in_executor
+
+    def track(calls: set[Future[None]], function: Callable[..., object], *arguments: object) -> object:
+        call: Future[None] = Future()
+        calls.add(call)
+        try:
+            return function(*arguments)
+        finally:
+            calls.discard(call)
+            call.set_result(None)
+
+    def run_tracked(executor: object, function: Callable[..., object], *arguments: object) -> Any:
+        if executor is None and (calls := _thread_calls.get()) is not None:
+            function = partial(track, calls, function)
+        return run_in_executor(executor, function, *arguments)
+
+    with suppress(AttributeError, TypeError):  # Not every kind of loop allows it.
+        if "run_in_executor" not in vars(loop):
+            loop.run_in_executor = run_tracked
 
 
 class DrainingTasks(Tasks):

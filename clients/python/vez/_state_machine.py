@@ -217,9 +217,9 @@ class WorkerStateMachine:
                 self._prefetched.remove(before)
             attempt = self._attempts[delivery.message.id] = Attempt(delivery, now)
             attempt.arrival_tick = self._ticks
+            attempt.is_single = delivery.max_attempts == 1 or self._shell.allows_one_attempt(delivery.message.type)
             # A report of the start could be lost with the worker or the leader, but an extension is durable.
-            is_single = delivery.max_attempts == 1 or self._shell.allows_one_attempt(delivery.message.type)
-            attempt.needs_claim = is_single or delivery.losses > 0
+            attempt.needs_claim = attempt.is_single or delivery.losses > 0
             self._prefetched.append(attempt)
 
     @property
@@ -321,7 +321,8 @@ class WorkerStateMachine:
     def _fail(self, attempt: Attempt, nack: pb.Nack, size: int, now: Now) -> None:
         if attempt.has_new_progress:  # The next attempt needs it.
             self._outbound.extend(attempt)
-        if attempt.stop_reason in ("shutdown", "lease_lost"):  # The failure is not the job's fault.
+        # The failure is not the job's fault, but a job with a single attempt must not start again.
+        if attempt.stop_reason in ("shutdown", "lease_lost") and not attempt.is_single:
             return self._release(attempt)
         job_type = attempt.delivery.message.type[:128]
         if attempt.is_last_of_type and uses_attempt(nack):

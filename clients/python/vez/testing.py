@@ -24,6 +24,7 @@ from ._attempt import StopReason
 from ._client import Client
 from ._handler import Handler, HandlerResult
 from ._job import Decline, Job, Permanent, StopSignal, job_of
+from ._job_type import single_attempt_types
 from ._message import Message
 from ._proto import service_pb2
 from ._runners import CallingThread, DrainingTasks
@@ -99,11 +100,12 @@ def _completed(result: HandlerResult, given: Job) -> HandlerResult:
     effects.open_batches = 0
     if isinstance(result.error, Decline):
         raise _declined(result.error)
+    is_released = given.stop_reason in ("shutdown", "lease_lost") and given.type not in single_attempt_types
     if result.verdict == "ack" and (conflict := _find_conflict(messages)):
         result = HandlerResult("permanent", error=conflict, used=result.used)
     elif result.verdict == "ack":
         result.published = [_delivered(queue, each, given.tenant, given.lane, StopSignal()) for queue, each in messages]
-    elif given._limits.is_last_of_type and result._uses_attempt and given.stop_reason not in ("shutdown", "lease_lost"):
+    elif given._limits.is_last_of_type and result._uses_attempt and not is_released:
         result.verdict = "permanent"
     result.progress = given.progress
     return result

@@ -61,6 +61,7 @@ type Attempt struct {
 	state        state
 	slot         *list.Element // Its place in StateMachine.slots.
 	arrivalTick  int
+	isSingle     bool   // Whether its queue or its type allows only one attempt.
 	needsClaim   bool   // Whether it must not start before the broker has confirmed an extension.
 	startedAt    Micros // When it was handed to the shell, and then when its handler was called.
 	hasBegun     bool   // Whether its handler has been called.

@@ -283,8 +283,9 @@ func (m *StateMachine) delivered(delivery *proto.Delivery, now Now) {
 		}
 		attempt := newAttempt(delivery, now)
 		attempt.arrivalTick = m.ticks
+		attempt.isSingle = delivery.MaxAttempts == 1 || m.shell.AllowsOneAttempt(delivery.Message.GetType())
 		// A report of the start could be lost with the worker or the leader, but an extension is durable.
-		attempt.needsClaim = delivery.MaxAttempts == 1 || m.shell.AllowsOneAttempt(delivery.Message.GetType()) || delivery.Losses > 0
+		attempt.needsClaim = attempt.isSingle || delivery.Losses > 0
 		m.attempts[attempt.id], m.prefetched = attempt, append(m.prefetched, attempt)
 	}
 }
@@ -421,7 +422,8 @@ func (m *StateMachine) fail(attempt *Attempt, nack *proto.Nack, size int, now No
 	if attempt.hasNewProgress() { // The next attempt needs it.
 		m.outbound.extend(attempt)
 	}
-	if attempt.StopReason == StopShutdown || attempt.StopReason == StopLeaseLost { // The failure is not the job's fault.
+	// The failure is not the job's fault, but a job with a single attempt must not start again.
+	if (attempt.StopReason == StopShutdown || attempt.StopReason == StopLeaseLost) && !attempt.isSingle {
 		m.release(attempt)
 		return
 	}

@@ -2,12 +2,16 @@
 
 from __future__ import annotations
 
+import asyncio
 import inspect
+import logging
 import os
 import socket
 from traceback import format_exception
+from collections.abc import Coroutine
 from typing import Any, Callable
 
+from asgiref.sync import async_to_sync
 from django.tasks import TaskResultStatus, signals
 from django.utils import timezone
 from django.utils.json import normalize_json
@@ -19,6 +23,10 @@ from .._outcomes import Outcome
 from . import _results
 from ._results import TaskResult, to_datetime
 from ._tasks import Task, TaskContext
+
+_LOG = logging.getLogger("vez")
+
+_STOP_POLL_SECONDS = 0.2
 
 # Leaves room for the envelope in a result of 64 KiB.
 _VALUE_BYTES_MAX = 64_000
@@ -54,12 +62,27 @@ def run(result: TaskResult, job: Job, wrap: Callable[[Handler], Handler]) -> dic
     context = [TaskContext(**arguments)] if task.takes_context else []
 
     def call(job: Job) -> Any:
-        return _storable(task.call(*context, *result.args, **result.kwargs), job._effects.keeps_result)
+        if inspect.iscoroutinefunction(task.func):
+            value = async_to_sync(_cancel_at_stop)(job, task.acall(*context, *result.args, **result.kwargs))
+        else:
+            value = task.call(*context, *result.args, **result.kwargs)
+        return _storable(value, job._effects.keeps_result)
 
     value = wrap(call)(job)
     finished_at = timezone.now()
     result._update(finished_at=finished_at, _return_value=value)
     return {**envelope, "finished": finished_at.timestamp(), "progress": job.progress, "value": value}
+
+
+async def _cancel_at_stop(job: Job, work: Coroutine[Any, Any, Any]) -> Any:
+    running = asyncio.ensure_future(work)
+    while not running.done() and not job.stop:
+        await asyncio.wait([running], timeout=_STOP_POLL_SECONDS)
+    running.cancel()
+    await asyncio.wait([running])
+    if running.cancelled():
+        job.check_stop()
+    return running.result()
 
 
 def _open_envelope(job: Job) -> dict[str, Any]:
@@ -82,9 +105,12 @@ def finish(sender: type, result: TaskResult, job: Job, outcome: Outcome) -> None
             result.errors.append(_results.task_error(type(error), "".join(format_exception(error))))
             raise error  # Django's own receiver logs the current exception.
     except BaseException:
-        signals.task_finished.send_robust(sender, task_result=result)
+        responses = signals.task_finished.send_robust(sender, task_result=result)
     else:
-        signals.task_finished.send_robust(sender, task_result=result)
+        responses = signals.task_finished.send_robust(sender, task_result=result)
+    for _, response in responses:
+        if isinstance(response, Exception):  # Django's default logging would drop it.
+            _LOG.error("A receiver of task_finished failed for task %s", result.task.module_path, exc_info=response)
 
 
 def _storable(value: Any, is_kept: bool) -> Any:

@@ -403,7 +403,7 @@ def _import_task(path: str) -> Task:
     """Declines the job if this release does not have its task."""
     if path not in _tasks:
         try:
-            import_string(path)
+            path = getattr(import_string(path), "module_path", path)  # It may be the old name of a renamed task.
         except Exception as error:
             raise UnknownType(f"unknown job type {path}: {type(error).__name__}: {error}") from None
     if path not in _tasks:

@@ -16,6 +16,7 @@ import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -181,8 +182,8 @@ public final class Activity implements ActivityListener {
   /** Forgets the queues that an entry has deleted. */
   public void forgetDeleted(List<Mutation> mutations) {
     for (Mutation mutation : mutations) {
-      if (mutation instanceof Mutation.RemoveQueue(var id)
-          && queues.remove(id) instanceof OfQueue queue) {
+      if (mutation instanceof Mutation.RemoveQueue(var id) && queues.containsKey(id)) {
+        OfQueue queue = Objects.requireNonNull(queues.remove(id));
         jobTypes.unwatch(id);
         causes -= queue.causes.size();
         errorGroups -= queue.errors.size();

@@ -54,7 +54,7 @@ class WorkerProblemsTest {
   void shouldNameTheTenantThatHoldsTheSlotsInsteadOfItsVictim() {
     publish("small", "", 1);
     publish("acme", "", 3);
-    Worker worker = new Worker(4);
+    var _ = new Worker(4);
     publish("zenith", "", 1);
     pass(MINUTE - 1_000);
     assertThat(problems(null)).isEmpty();
@@ -72,7 +72,7 @@ class WorkerProblemsTest {
     assertThat(problems("idle")).isEmpty();
 
     node.crashAndRestart();
-    worker = new Worker(0);
+    Worker worker = new Worker(0);
     assertThat(only(null).isCritical()).as("with a new leader").isTrue();
 
     worker.subscription.grant(1);

@@ -59,6 +59,9 @@ final class Attempt {
   /** Whether it must not start before the broker has confirmed an extension. */
   boolean needsClaim;
 
+  /** Whether its queue or its type allows only one attempt. */
+  boolean isSingle;
+
   boolean isExtensionQueued;
 
   // The handler

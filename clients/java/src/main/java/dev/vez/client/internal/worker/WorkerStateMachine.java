@@ -319,12 +319,11 @@ final class WorkerStateMachine {
       }
       Attempt attempt = new Attempt(delivery, now);
       attempt.arrivalTick = ticks;
+      attempt.isSingle =
+          delivery.getMaxAttempts() == 1 || shell.allowsOneAttempt(delivery.getMessage().getType());
       // A report of the start could be lost with the worker or the leader, but an extension is
       // durable.
-      attempt.needsClaim =
-          delivery.getMaxAttempts() == 1
-              || shell.allowsOneAttempt(delivery.getMessage().getType())
-              || delivery.getLosses() != 0;
+      attempt.needsClaim = attempt.isSingle || delivery.getLosses() != 0;
       attempts.put(attempt.id, attempt);
       prefetched.add(attempt);
     }
@@ -474,8 +473,10 @@ final class WorkerStateMachine {
     if (attempt.hasNewProgress()) { // The next attempt needs it.
       outbound.extend(attempt);
     }
-    if (attempt.stopReason == StopCause.SHUTDOWN || attempt.stopReason == StopCause.LEASE_LOST) {
-      release(attempt); // The failure is not the job's fault.
+    // The failure is not the job's fault, but a job with a single attempt must not start again.
+    if ((attempt.stopReason == StopCause.SHUTDOWN || attempt.stopReason == StopCause.LEASE_LOST)
+        && !attempt.isSingle) {
+      release(attempt);
       return;
     }
     Nack.Builder nack = result.toBuilder();
