@@ -147,6 +147,7 @@ func TestRejectedWorkerLogsAndReturnsTheError(t *testing.T) {
 
 func TestShutdownReleasesAJobWhateverItsVerdict(t *testing.T) {
 	queue, client := newQueue(t), newClient(t, vez.Options{ShutdownTimeout: time.Millisecond})
+	must(t, client.DeclareQueue(background, queue, vez.Settings{MaxAttempts: vez.Int(2)}))
 	publish(t, client, queue, "job")
 	started := make(chan *vez.Job, 1)
 	stop, ended := consume(t, client, queue, 1, func(ctx context.Context, job *vez.Job) error {

@@ -78,7 +78,10 @@ const withCauses = (thrown, charsMax) => {
     if (!texts.at(-1)?.endsWith(`: ${text}`)) {
       texts.push(text);
     }
-    const members = (value instanceof AggregateError || value?.name === 'AggregateError') && Array.isArray(value.errors) ? value.errors : [];
+    const members =
+      (value instanceof AggregateError || value?.name === 'AggregateError') && Array.isArray(value.errors)
+        ? value.errors
+        : [];
     for (const cause of isError(value) ? [...members.slice(0, CAUSES_MAX), value.cause] : []) {
       if (cause !== undefined && cause !== null && values.size <= CAUSES_MAX) {
         values.add(cause);

@@ -95,6 +95,12 @@ class Broker:
         self.call("vez.v1.VezService/SettleMessages", queue=queue, acks=[delivery["leaseId"]])
         return base64.b64decode(delivery["message"].get("payload", "")), delivery["message"].get("headers", {})
 
+    def attempts(self, queue):
+        """Waits for a message and leases it. Returns its payload and its number of failed attempts."""
+        (delivery,) = self.call("vez.v1.VezService/Receive", queue=queue, waitMs=20_000)["deliveries"]
+        message = delivery["message"]
+        return base64.b64decode(message.get("payload", "")), message["metadata"].get("attempts", 0)
+
     def failure(self, queue):
         """Waits for a dead letter and removes it. Returns the error that the worker has reported."""
         return self.take(queue + ".dlq")[1]["vez-failure"]

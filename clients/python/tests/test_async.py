@@ -165,6 +165,7 @@ def test_worker_whose_loop_has_closed_keeps_no_messages(broker, client, queue, c
 
 @pytest.mark.parametrize("number", [signal.SIGTERM, signal.SIGINT])
 def test_signal_finishes_short_job_and_releases_long_one(python, broker, client, queue, number):
+    client.declare_queue(queue, max_attempts=2)
     client.publish_all(messages_for(queue, [0, 600]))
     worker = python("""
         import asyncio
@@ -181,7 +182,7 @@ def test_signal_finishes_short_job_and_releases_long_one(python, broker, client,
     worker.await_output("started 600")
     worker.process.send_signal(number)
     assert "stopped (shutdown)" in worker.finish()
-    assert (broker.depth(queue), broker.stat(queue, "inFlight"), broker.take(queue)[0]) == (1, 0, b"600")
+    assert (broker.depth(queue), broker.stat(queue, "inFlight"), broker.attempts(queue)) == (1, 0, (b"600", 0))
 
 
 def test_skips_a_task_whose_lease_has_expired_before_its_first_step(broker, client, python):

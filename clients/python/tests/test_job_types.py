@@ -8,12 +8,10 @@ from dataclasses import dataclass, replace
 from datetime import datetime, timezone
 from decimal import Decimal
 from pathlib import Path
-from typing import Any
+from typing import Annotated, Any
 from uuid import UUID
 
 import pydantic
-from typing import Annotated
-
 import pytest
 from harness import PATIENCE, throw
 from typing_extensions import TypedDict

@@ -120,12 +120,13 @@ def test_children_finish_their_jobs_when_the_supervisor_ends(worker, broker, cli
 
 
 def test_repeated_interrupt_stops_the_jobs(worker, broker, client, queue):
+    client.declare_queue(queue, max_attempts=2)
     client.publish(queue, "wait")
     program = worker(code="client = vez.Client(shutdown_timeout=600)")
     pids(program, "wait")
     wait_until(lambda: program.process.send_signal(signal.SIGINT) or program.process.poll() is not None)
     program.finish()
-    assert (broker.depth(queue), broker.stat(queue, "inFlight")) == (1, 0)
+    assert (broker.depth(queue), broker.stat(queue, "inFlight"), broker.attempts(queue)) == (1, 0, (b"wait", 0))
 
 
 def test_heartbeat_needs_neither_a_broker_nor_a_consumer(worker, tmp_path):

@@ -160,11 +160,12 @@ def test_stop_signal_does_not_block_an_event_loop():
     assert "would block the event loop" in str(testing.run(handle, vez.Message("q", b"")).error)
 
 
-def test_shutdown_releases_the_message_whatever_the_verdict(broker, queue):
-    jobs = SimpleQueue()
+@pytest.mark.parametrize(("max_attempts", "counts"), [(2, (1, 0, 0)), (1, (0, 0, 1))])
+def test_shutdown_releases_the_message_whatever_the_verdict_unless_it_has_one_attempt(broker, max_attempts, counts):
+    jobs, queue = SimpleQueue(), broker.create_queue(max_attempts=max_attempts)
     with vez.Client(broker.address, shutdown_timeout=0) as client:
         client.consume(queue, lambda job: jobs.put(job) or (job.stop.wait(PATIENCE) and throw(vez.Permanent())))
         client.publish(queue, b"")
         job = jobs.get(timeout=PATIENCE)
     assert job.stop_reason == "shutdown"
-    assert (broker.depth(queue), broker.stat(queue, "inFlight"), broker.depth(queue + ".dlq")) == (1, 0, 0)
+    assert (broker.depth(queue), broker.stat(queue, "inFlight"), broker.depth(queue + ".dlq")) == counts

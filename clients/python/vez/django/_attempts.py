@@ -7,8 +7,8 @@ import inspect
 import logging
 import os
 import socket
-from traceback import format_exception
 from collections.abc import Coroutine
+from traceback import format_exception
 from typing import Any, Callable
 
 from asgiref.sync import async_to_sync

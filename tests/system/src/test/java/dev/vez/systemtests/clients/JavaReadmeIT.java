@@ -79,7 +79,7 @@ final class JavaReadmeIT {
             .results()
             .map(sample -> sample.group(1))
             .toList();
-    assertThat(samples).hasSize(5);
+    assertThat(samples).hasSize(6); // The last one needs Sentry, which the client's tests have.
     String[] arguments = {
       "--release=17",
       "-proc:none",

@@ -235,8 +235,7 @@ class WorkerLeaseIT {
     return join(client.call(VezServiceGrpc.getReceiveMethod(), request)).getDeliveriesList();
   }
 
-  /** Returns a job that counts how often it starts, and ends when {@code finished} is open. */
-  /** The job continues after the stop signal, which it gets when its lease may have expired. */
+  /** Returns a job that counts its starts, and ignores the stop signal until {@code finished}. */
   private static JobHandler jobUntil(CompletableFuture<Void> finished, AtomicInteger runs) {
     return _ -> {
       runs.incrementAndGet();
