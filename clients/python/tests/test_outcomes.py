@@ -107,6 +107,30 @@ def test_async_job_is_abandoned_if_its_thread_hangs(skip, broker, client, queue,
     assert "was abandoned" in asyncio.run(main())
 
 
+def test_job_that_blocks_the_loop_costs_its_neighbour_no_attempt(skip, broker, client, queue):
+    async def handle(job):
+        started.append(job)
+        while len(started) < 2 or job.tenant == "zenith":
+            await asyncio.sleep(0)
+        skip(2)
+        wait_until(lambda: broker.stat(queue, "inFlight") == 1)
+        skip(5)
+        wait_until(lambda: client.lookup(blocker).attempts)
+        consumer.stop()
+
+    async def main():
+        nonlocal consumer
+        async with vez.AsyncClient(broker.address) as worker:
+            consumer = worker.consume(queue, handle, concurrency=2)
+            await consumer.wait()
+
+    started, consumer = [], None
+    client.declare_queue(queue, timeout=2, max_attempts=2)
+    blocker, neighbour = (client.publish(queue, b"", tenant=each, handle=True) for each in ("acme", "zenith"))
+    asyncio.run(main())
+    assert [client.lookup(each).attempts for each in (blocker, neighbour)] == [1, 0]
+
+
 def test_heartbeat_needs_no_broker_but_a_ticking_worker(skip, monkeypatch, tmp_path):
     file = tmp_path / "missing" / "heartbeat"
     monkeypatch.setenv("VEZ_HEARTBEAT_FILE", str(file))

@@ -215,6 +215,8 @@ class Shell:
                 if not self.is_stopping:
                     _LOG.warning("Queue %s: the worker stopped because its event loop is closed.", self._queue)
                 self.stop(0)
+            for execution in self._runner.starved():
+                execution.excuse()
             with self._lock:
                 self._machine.tick(self._now())
                 self._resume_starts()

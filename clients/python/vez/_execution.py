@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import logging
 import sys
 import threading
 from types import TracebackType
@@ -12,6 +13,8 @@ from ._attempt import Attempt
 from ._handler import Handler, HandlerResult
 from ._job import Job, Permanent, StopSignal, job_of
 from ._telemetry import Observation
+
+_LOG = logging.getLogger("vez")
 
 
 class Events(Protocol):
@@ -39,6 +42,7 @@ class Execution:
         self.has_begun = self.is_abandoned = False
         self._attempt: Attempt | None = attempt  # Until the handler has ended, so that no cycle keeps the payload.
         self._events = events
+        self._ending = threading.Lock()
         self._thread: int | None = None
 
     def run(self, handler: Handler) -> None:
@@ -73,11 +77,21 @@ class Execution:
 
     def end(self, result: HandlerResult | None) -> None:
         """Takes None if the handler was not called."""
+        if not self._ending.acquire(blocking=False):
+            return
         attempt, self._attempt = self._attempt, None
         self.job._effects.worker = None
         if attempt and result:
             self.result = self.result or result
             self._events.returned(attempt, result)
+
+    def excuse(self) -> None:
+        """Returns a job that has timed out through no fault of its own, unless it must not start twice."""
+        attempt = self._attempt
+        if attempt and attempt.stop_reason == "timeout" and not attempt.is_single:
+            text = "other code has blocked the event loop until this job timed out"
+            _LOG.warning("%s: %s. The attempt does not count.", self.observation.subject, text)
+            self.end(HandlerResult("snooze", error=TimeoutError(text), _text=text))
 
     def limit(self, timeout_ms: int, is_last_attempt: bool) -> None:
         if attempt := self._attempt:

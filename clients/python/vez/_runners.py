@@ -6,6 +6,7 @@ import asyncio
 import contextvars
 import inspect
 import threading
+import time
 from concurrent.futures import Future
 from contextlib import suppress
 from functools import partial
@@ -15,6 +16,8 @@ from typing import Any, Callable
 from . import _process
 from ._execution import Execution
 from ._handler import Handler, HandlerResult
+
+_STARVED_SECONDS = 1
 
 # The runner whose handler or outcome hook is the caller.
 current: contextvars.ContextVar[Runner | None] = contextvars.ContextVar("vez_runner", default=None)
@@ -41,6 +44,10 @@ class Runner:
 
     def interrupt(self, execution: Execution) -> None:
         """Interrupts a handler, if the runner can."""
+
+    def starved(self) -> list[Execution]:
+        """Returns, once, the jobs that cannot be interrupted because other code blocks their event loop."""
+        return []
 
     def replace(self) -> None:
         """Makes up for an abandoned handler. Raises RuntimeError if the system has no more threads."""
@@ -125,7 +132,8 @@ class Tasks(Runner):
     def __init__(self, handler: Handler) -> None:
         super().__init__(handler)
         self._loop = asyncio.get_running_loop()
-        self._tasks: dict[Execution, asyncio.Task[HandlerResult | None]] = {}  # Only used on the loop.
+        self._tasks: dict[Execution, asyncio.Task[HandlerResult | None]] = {}  # Only changed on the loop.
+        self._interrupted_at: dict[Execution, float] = {}  # Until the loop has cancelled the task.
         _track_thread_calls(self._loop)
 
     def start(self, execution: Execution) -> None:
@@ -158,7 +166,20 @@ class Tasks(Runner):
         self._on_loop(begin)
 
     def interrupt(self, execution: Execution) -> None:
-        self._on_loop(lambda: execution in self._tasks and self._tasks[execution].cancel())
+        def cancel() -> None:
+            self._interrupted_at.pop(execution, None)
+            if execution in self._tasks:
+                self._tasks[execution].cancel()
+
+        self._interrupted_at[execution] = time.monotonic()
+        self._on_loop(cancel)
+
+    def starved(self) -> list[Execution]:
+        since = time.monotonic() - _STARVED_SECONDS
+        late = [each for each, at in self._interrupted_at.copy().items() if at <= since]
+        for each in late:
+            self._interrupted_at.pop(each, None)
+        return [each for each in late if self._tasks.get(each) is not asyncio.current_task(self._loop)]
 
     def call_hook(self, hook: Callable[[], object]) -> None:
         async def call() -> None:
