@@ -87,7 +87,7 @@ def test_explains_why_no_broker_starts(monkeypatch, command, error):
 def test_examples_of_the_readme_run_and_have_correct_types(python, broker, tmp_path):
     readme = (Path(__file__).parent.parent / "README.md").read_text()
     examples = re.findall("```python\n(.*?)```", readme, re.DOTALL)
-    files = ["reports.py", "test_reports.py", "producer.py", "webhooks.py"]
+    files = ["reports.py", "test_reports.py", "producer.py", "webhooks.py", "supervised.py"]
     assert len(examples) == len(files)
     for file, example in zip(files, examples):
         (tmp_path / file).write_text(example)

@@ -195,7 +195,7 @@ final class RandomWorkload {
               ? new ReleaseLeases(
                   deliver.queue(),
                   andMore(deliver),
-                  ReleaseLeases.Cause.values()[random.nextInt(3)])
+                  List.of(ReleaseLeases.Cause.values()).get(random.nextInt(3)))
               : new KeepLeases(
                   deliver.queue(),
                   andMore(deliver),
