@@ -96,7 +96,7 @@ class Consumer {
         this.#running.delete(attempt);
         attempt.execution.abandon();
       },
-      outcome: (attempt, kind, isError) => this.#reporter.outcome(attempt, kind, isError),
+      outcome: (attempt, kind, isError) => attempt.execution && this.#reporter.outcome(attempt, kind, isError),
       log: (notice, attempt, detail) => {
         const text = noticeOf(notice, this.#queue, attempt, detail);
         const isFatal = notice === 'rejected' || notice === 'too_many_abandoned';
@@ -184,6 +184,10 @@ class Consumer {
       this.#running.add(attempt);
       const settlement = await execution.run(this.#run);
       this.#running.delete(attempt);
+      const isPlainAck = settlement.ack && settlement.size === 0;
+      if (isPlainAck && !this.#options.onOutcome && !execution.observation.isRecording) {
+        attempt.execution = undefined; // Nobody needs its outcome, and keeping the job until then burdens the GC.
+      }
       machine.returned(attempt, settlement, clock());
     }
     this.#flushSoon();

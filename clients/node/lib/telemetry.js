@@ -115,6 +115,10 @@ class Observation {
     this.#onError = onError;
   }
 
+  get isRecording() {
+    return this.#span.isRecording() || durationHistogram() !== otel.createNoopMeter?.().createHistogram('');
+  }
+
   within(callback) {
     this.#startedAt = performance.now();
     return otel.context.with(this.#context, callback);
@@ -139,7 +143,7 @@ class Observation {
   }
 }
 
-const UNOBSERVED = { within: (callback) => callback(), returned() {}, end() {} };
+const UNOBSERVED = { isRecording: false, within: (callback) => callback(), returned() {}, end() {} };
 
 /** Starts the Observation of a job. An error of OpenTelemetry goes to `onError`, and does not fail the job. */
 const observe = (job, onError) => {
