@@ -32,7 +32,7 @@ Failure = Literal["rejected", "too_many_abandoned"]
 
 
 class Shell(Protocol):
-    """Carries out the state machine's actions. No method may block, or call the state machine or the application."""
+    """Executes the state machine's actions. Methods must not block, re-enter it, or call application code."""
 
     def allows_one_attempt(self, job_type: str) -> bool:
         """Whether the application has limited a job type to one attempt."""

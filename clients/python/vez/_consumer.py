@@ -72,7 +72,7 @@ class Consumer:
 
 
 class Shell:
-    """Passes events to the state machine, and carries out its actions."""
+    """Passes events to the state machine, and executes its actions."""
 
     def __init__(
         self,
@@ -216,7 +216,7 @@ class Shell:
                     _LOG.warning("Queue %s: the worker stopped because its event loop is closed.", self._queue)
                 self.stop(0)
             for execution in self._runner.starved():
-                execution.excuse()
+                execution.snooze_after_starvation()
             with self._lock:
                 self._machine.tick(self._now())
                 self._resume_starts()

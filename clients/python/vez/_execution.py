@@ -85,8 +85,8 @@ class Execution:
             self.result = self.result or result
             self._events.returned(attempt, result)
 
-    def excuse(self) -> None:
-        """Returns a job that has timed out through no fault of its own, unless it must not start twice."""
+    def snooze_after_starvation(self) -> None:
+        """Snoozes a job that timed out while other code blocked its event loop, unless it has a single attempt."""
         attempt = self._attempt
         if attempt and attempt.stop_reason == "timeout" and not attempt.is_single:
             text = "other code has blocked the event loop until this job timed out"

@@ -50,7 +50,7 @@ class Runner:
         return []
 
     def replace(self) -> None:
-        """Makes up for an abandoned handler. Raises RuntimeError if the system has no more threads."""
+        """Replaces an abandoned handler's thread. Raises RuntimeError if the system has no more threads."""
 
     def call_hook(self, hook: Callable[[], object]) -> None:
         """Calls an outcome hook in the caller's context, and waits for it."""
@@ -156,7 +156,7 @@ class Tasks(Runner):
             finish(result)
 
         def finish(result: HandlerResult | None, *_: object) -> None:
-            """A cancellation does not stop ``asyncio.to_thread``. So the job lasts, and may be abandoned."""
+            """A cancellation does not stop ``asyncio.to_thread``. So the job keeps its slot until that returns."""
             running = [each for each in calls.copy() if not each.done()] if execution.signal else []
             if running:
                 running[0].add_done_callback(partial(finish, result))

@@ -58,7 +58,7 @@ const (
 	TooManyAbandoned Failure = "too_many_abandoned"
 )
 
-// Shell carries out the state machine's actions. No method may block, or call the state machine or the application.
+// Shell executes the state machine's actions. No method may block, or call the state machine or the application.
 type Shell interface {
 	// AllowsOneAttempt reports whether the application has limited a job type to one attempt.
 	AllowsOneAttempt(jobType string) bool

@@ -20,7 +20,7 @@ final class WaitTexts {
   static String load(ExplainResponse explanation) {
     String oldest = duration(Duration.ofMillis(explanation.getOldestRunningMs()));
     long wanted = explanation.getWorkersWanted();
-    // Jobs that hold all slots would take those of further workers too.
+    // More workers would not help: the same jobs would fill their slots too.
     boolean areSlotsHeld =
         explanation.getProblemsList().stream()
             .anyMatch(problem -> problem.getKind() == ProblemKind.PROBLEM_KIND_SLOTS_HELD);

@@ -87,7 +87,7 @@ public final class QueueAssessment {
     return queue;
   }
 
-  /** Returns the jobs behind the problems of the workers: those of a tenant, or all for null. */
+  /** Returns the jobs that cause worker problems, for one tenant or, if it is null, for all. */
   public List<ProblemCause> causes(@Nullable String tenant) {
     return workers.causesOf(tenant);
   }

@@ -11,7 +11,7 @@ import java.util.Map;
  *
  * @param kinds numbers of retrying messages, batches and schedules
  * @param problems worst first
- * @param causes the jobs behind the problems of the workers
+ * @param causes the jobs that cause worker problems
  * @param tenantRates by tenant, for the described tenants that are measured
  * @param lastStarts by tenant, the estimated start of its last pending message, if known
  * @param errors latest first

@@ -7,7 +7,7 @@ import dev.vez.domain.message.Setbacks;
 /**
  * The delays that the broker chooses (backoff with jitter). They are random, so that messages that
  * have failed together are not all retried together. All replicas must compute the same delay, so
- * the randomness is that of the message ID.
+ * the jitter is derived from the message ID.
  */
 final class RetryBackoff {
 

@@ -70,7 +70,7 @@ final class ClientDriver implements AutoCloseable {
     this(language.command(release), release, environment);
   }
 
-  /** Starts the program with another command, such as that of a supervisor. */
+  /** Starts the driver with a custom command line, for example under a supervisor. */
   ClientDriver(List<String> command, Release release, Map<String, String> environment)
       throws IOException {
     ProcessBuilder builder = new ProcessBuilder(command);

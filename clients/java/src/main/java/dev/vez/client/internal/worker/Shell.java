@@ -3,8 +3,8 @@ package dev.vez.client.internal.worker;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Carries out the state machine's actions. No method may block, or call the state machine or the
- * application.
+ * Executes the state machine's actions. Its methods must not block, re-enter the state machine, or
+ * call application code.
  */
 interface Shell {
 

@@ -39,7 +39,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Subscriber {
 
-  /** How long settlements may wait for those of the next short jobs, in microseconds. */
+  /** The linger time: how long to buffer settlements of short jobs, in microseconds. */
   private static final long GATHER = 2 * Now.MILLISECOND;
 
   /** A job whose report is not written after this time starts with the next tick. */

@@ -57,7 +57,7 @@ final class RandomTracesTest {
     /** The kind of each lease's settlement, unless the broker has failed it. */
     private final Map<String, String> settlements = new HashMap<>();
 
-    /** The leases whose settlement is on its way over this stream, or has been applied. */
+    /** Leases that must not be settled again: their settlement is in flight or applied. */
     private final Set<String> unrepeatable = new HashSet<>();
 
     private String link = "connect";
