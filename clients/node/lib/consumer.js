@@ -31,7 +31,6 @@ class Consumer {
   #ticker;
   #reconnectTimer;
   #isFlushScheduled = false;
-  #running = new Set(); // The attempts whose handlers run, and are not abandoned.
   #delayed = []; // The attempts that wait for the outcome hook to catch up.
   #onEnd;
 
@@ -73,8 +72,9 @@ class Consumer {
 
   /** Logs the jobs that still run, because the process is about to exit. */
   logExit() {
-    if (this.#running.size > 0) {
-      this.#options.warn(noticeOf('exiting', this.#queue, undefined, [...this.#running].map(labelOf).join(', ')));
+    const { running } = this.#machine;
+    if (running.length > 0) {
+      this.#options.warn(noticeOf('exiting', this.#queue, undefined, running.map(labelOf).join(', ')));
     }
   }
 
@@ -92,10 +92,7 @@ class Consumer {
       // In an immediate, so that the request that reports the start is on the wire before the handler can crash.
       start: (attempt) => this.#later(() => this.#execute(attempt)),
       signal: (attempt, reason) => attempt.execution.signal(reason),
-      abandon: (attempt) => {
-        this.#running.delete(attempt);
-        attempt.execution.abandon();
-      },
+      abandon: (attempt) => attempt.execution.abandon(),
       outcome: (attempt, kind, isError) => attempt.execution && this.#reporter.outcome(attempt, kind, isError),
       log: (notice, attempt, detail) => {
         const text = noticeOf(notice, this.#queue, attempt, detail);
@@ -181,9 +178,7 @@ class Consumer {
     });
     if (machine.begin(attempt, clock())) {
       attempt.execution = execution;
-      this.#running.add(attempt);
       const settlement = await execution.run(this.#run);
-      this.#running.delete(attempt);
       const isPlainAck = settlement.ack && settlement.size === 0;
       if (isPlainAck && !this.#options.onOutcome && !execution.observation.isRecording) {
         attempt.execution = undefined; // Nobody needs its outcome, and keeping the job until then burdens the GC.

@@ -97,6 +97,20 @@ class Effects {
 const STATE = Symbol('state');
 
 /**
+ * The private part of a job. V8 would allocate an object literal in the old generation (pretenuring), where it would
+ * keep its finished job alive until the next full collection. That costs a third of the throughput of empty jobs.
+ */
+class JobState {
+  isResolving = false;
+
+  constructor(controller, effects, next) {
+    this.controller = controller;
+    this.effects = effects;
+    this.next = next;
+  }
+}
+
+/**
  * Own properties of each job, so that `{ ...job }` copies them. All jobs share these functions: with closures as
  * accessors, V8 would give each job a hidden class of its own, which costs more than the rest of an empty job.
  */
@@ -199,7 +213,7 @@ const jobOf = (delivery, controller, effects, limits) => {
     add(message.queue, encoded, isOutside ? undefined : effects.batch);
   };
 
-  const state = { controller, effects, next, isResolving: false };
+  const state = new JobState(controller, effects, next);
 
   const fillBatch = async (reference, fill) => {
     const handle = { ...reference, tenant: delivery.message.tenant || undefined };

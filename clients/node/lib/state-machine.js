@@ -96,6 +96,11 @@ class WorkerStateMachine {
     return !this.#failure && (this.#hasEnded || (now.micros - this.#tickedAt < LIVENESS && !this.#isBlocked));
   }
 
+  /** The attempts whose handlers run, and are not abandoned. */
+  get running() {
+    return [...this.#slots].filter(({ hasBegun }) => hasBegun);
+  }
+
   // The stream
 
   /** The broker has accepted the stream, and has stated its limit for a request. */
