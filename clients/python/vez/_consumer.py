@@ -34,6 +34,8 @@ _CLIENT = "vez-python/1.0.0-rc.1"
 # What a request needs beside a large ack, such as the report of a start.
 _REQUEST_OVERHEAD_BYTES = 64
 
+_LINGER_SECONDS = 0.002
+
 
 def _clock() -> Now:
     return Now(time.monotonic_ns() // 1_000, int(time.time() * 1_000))
@@ -108,7 +110,7 @@ class Shell:
         self._is_half_closed = False
         self._last_error = VezError("UNAVAILABLE", "the consumer has ended")
         self._delayed_starts: list[Attempt] = []  # They wait for their report to be sent, or for a slow hook.
-        self._is_writing = False
+        self._is_writing = self._is_lingering = False
         self._failure: Exception | None = None
 
     def launch(self) -> None:
@@ -206,6 +208,10 @@ class Shell:
             _child.current.job_ended(result.error)
         with self._lock:
             self._machine.returned(attempt, settlement, size, self._now())
+            self._notify()
+
+    def _notify(self) -> None:
+        if not (self._is_lingering and self._machine.may_linger):
             self._news.notify_all()
 
     def _keep_ticking(self) -> None:
@@ -260,7 +266,7 @@ class Shell:
         while response := stream.receive():
             with self._lock:
                 self._machine.response(response, self._now())
-                self._news.notify_all()
+                self._notify()
         error = stream.error()
         if error.code != "NOT_FOUND" and not self._is_half_closed:
             self._nodes.fail_over(stream.node)
@@ -277,9 +283,18 @@ class Shell:
             request = None
             with self._lock:
                 self._resume_starts()
+                self._linger()
                 while self._stream_number == stream_number and (request := self._next_request()) is None:
                     if self._stream_number == stream_number:
                         self._news.wait()
+                        self._linger()
+
+    def _linger(self) -> None:
+        """Collects the acks of short jobs, because a request costs more than several such jobs."""
+        if self._machine.may_linger:
+            self._is_lingering = True
+            self._news.wait(_LINGER_SECONDS)
+            self._is_lingering = False
 
     def _next_request(self) -> service_pb2.SubscribeRequest | None:
         """The jobs that it reports start once it is sent, because they might kill the process."""

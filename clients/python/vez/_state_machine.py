@@ -33,6 +33,7 @@ _BACKOFF_RESET = 10 * SECOND
 
 _ABANDONED_MIN = 4  # A worker ends once it has as many abandoned handlers as slots, but at least this many.
 _DECLINED_TYPES_MAX = 100
+_LINGERING_MAX = 64
 _SECONDS_MAX = 253_370_764_800  # The start of the year 9999. Date libraries end soon after it.
 
 _NOT_FOUND = 5
@@ -95,6 +96,13 @@ class WorkerStateMachine:
         """Whether restarting the process would be pointless. It does not depend on the broker being reachable."""
         is_alive = self.has_ended or (now.micros - self._ticked_at < _LIVENESS and not self._is_blocked)
         return is_alive and self._failure is None
+
+    @property
+    def may_linger(self) -> bool:
+        """A hint that the shell may put off `writable`, because short jobs are about to add to the request."""
+        if not self._slots or not self._has_short_jobs or len(self._outbound.queued) >= _LINGERING_MAX:
+            return False
+        return self._free_slots == 0 if self._prefetched else next(reversed(self._slots)).state is State.STARTING
 
     # The stream
 
@@ -240,11 +248,11 @@ class WorkerStateMachine:
         If the worker is lost meanwhile, the broker blames the oldest unsettled job. That can be wrong only a few times
         for the same job, because a new stream reports its first starts, and because a job with a loss is reported.
         """
-        return (
-            self._starts >= self._options.reported_starts
-            and 0 < self._window.job_time < _SHORT_JOB
-            and not (attempt.must_report_start or self._must_report_next)
-        )
+        return self._has_short_jobs and not (attempt.must_report_start or self._must_report_next)
+
+    @property
+    def _has_short_jobs(self) -> bool:
+        return self._starts >= self._options.reported_starts and 0 < self._window.job_time < _SHORT_JOB
 
     def _start_next(self, now: Now) -> None:
         attempt = self._unreported = self._prefetched.popleft()
