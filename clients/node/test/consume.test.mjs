@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { AsyncLocalStorage } from 'node:async_hooks';
-import { spawn } from 'node:child_process';
+import { execFileSync, spawn } from 'node:child_process';
 import { existsSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -140,6 +140,29 @@ test('serves other tenants while handlers hang, and exits when four do', async (
     worker.out,
     `${hang}zenith succeeded undefined\n${hang.repeat(3)}ABORTED HANDLERS_HUNG\nHANDLERS_HUNG\n`,
   );
+});
+
+test('exits although a hung handler blocks the thread pool of libuv', async (t) => {
+  const [client, queue] = [clientOf(t), await createQueue({ timeoutMs: 1, visibilityTimeoutMs: 3_600_000 })];
+  const folder = mkdtempSync(join(tmpdir(), 'vez-'));
+  t.after(() => rmSync(folder, { recursive: true }));
+  execFileSync('mkfifo', [join(folder, 'pipe')]);
+  await client.publishAll(messagesOf(queue, Array(4).fill(join(folder, 'pipe'))));
+  const worker = program(
+    t,
+    `import { open } from 'node:fs/promises';
+    const now = performance.now.bind(performance);
+    let skippedMs = 0;
+    Object.defineProperty(performance, 'now', { value: () => now() + skippedMs });
+    const client = new Client();
+    client.consume('${queue}', (job) => {
+      job.stop.onabort = () => (skippedMs += 5_000);
+      return open(job.payload); // Waits for a writer.
+    });
+    await client.run().catch(() => {});`,
+  );
+  await worker.status;
+  assert.equal(worker.signalCode, 'SIGKILL', worker.log);
 });
 
 test('touches the heartbeat file while it is healthy, even without a broker', async (t) => {

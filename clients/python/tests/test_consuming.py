@@ -13,6 +13,8 @@ import pytest
 from harness import PATIENCE, messages_for, throw, wait_until
 
 import vez
+from vez import _consumer, _runners
+from vez._proto import service_pb2
 
 
 async def coroutine(job):
@@ -112,6 +114,24 @@ def test_settles_more_at_once_than_fits_into_a_request(broker, client, queue):
     client.consume(queue, handle, concurrency=200)
     wait_until(lambda: broker.depth(queue) == 0)
     assert broker.depth(queue + ".dlq") == 0
+
+
+def test_starts_a_job_only_after_its_report_is_sent():
+    started = []
+    runner = _runners.Runner(print)
+    runner.start = started.append
+    shell = _consumer.Shell(None, "q", runner, None, concurrency=1, timeout=1, shutdown_timeout=1, name="")
+    requests = shell._requests(0)  # gRPC asks for a request when it has sent the last one.
+    assert next(requests).HasField("open")
+    shell._machine.opened(1 << 20)
+    assert next(requests).credit
+    delivery = {"lease_id": b"a", "lease_ms": 3_600_000, "visibility_timeout_ms": 3_600_000}
+    shell._machine.response(service_pb2.SubscribeResponse(deliveries=[delivery]), _consumer._clock())
+
+    assert (next(requests).started, started) == (b"a", [])
+    with shell._lock:
+        shell.disconnect()
+    assert (list(requests), len(started)) == ([], 1)
 
 
 def test_waits_for_its_queue_to_be_created_and_recreated(broker, client, caplog):

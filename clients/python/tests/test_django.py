@@ -162,6 +162,18 @@ def test_failure(tasks, failing, arguments, attempts, error, text):
     assert text in result.errors[0].traceback
 
 
+def test_logs_a_failing_receiver(tasks, caplog):
+    def on_finished(**_):
+        raise OSError("in the receiver")
+
+    signals.task_finished.connect(on_finished)
+    try:
+        assert tasks.finish(tasks(add).enqueue(1, 2)).return_value == 3
+        wait_until(lambda: "A receiver of task_finished failed" in caplog.text)
+    finally:
+        signals.task_finished.disconnect(on_finished)
+
+
 def test_invalid_arguments_are_not_enqueued(tasks):
     for arguments, text in [([1], "missing a required"), ([1, 2, 0.5], "names the tenant"), ([1, {2}], "Unsupported")]:
         with pytest.raises(TypeError, match=text):

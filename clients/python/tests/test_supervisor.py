@@ -126,6 +126,15 @@ def test_silent_child_is_killed_only_once_it_consumes():
     assert (fleet[0].orders, len(fleet)) == (["kill"], 2)
 
 
+def test_warns_every_minute_until_a_child_consumes(caplog):
+    fleet = Fleet()
+    fleet.run(125)
+    assert caplog.text.count("has not called consume()") == 2
+    fleet[0].report(Fact.CONSUMED)
+    fleet.run(125)
+    assert caplog.text.count("has not called consume()") == 2
+
+
 def test_suspended_machine_kills_nobody():
     fleet = Fleet()
     fleet[0].report(*WORKING)

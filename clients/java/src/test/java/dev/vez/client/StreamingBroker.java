@@ -117,6 +117,9 @@ final class StreamingBroker extends VezServiceGrpc.VezServiceImplBase implements
 
   volatile String heartbeatFile = "";
 
+  /** Runs whenever a worker reads its clock, on that thread. */
+  volatile Runnable onClockRead = () -> {};
+
   /** All requests of subscriptions, in order. */
   final List<SubscribeRequest> requests = new CopyOnWriteArrayList<>();
 
@@ -163,6 +166,7 @@ final class StreamingBroker extends VezServiceGrpc.VezServiceImplBase implements
   }
 
   private Now now() {
+    onClockRead.run();
     Now real = Now.read();
     return new Now(real.micros() + clockOffset.get(), real.wallMillis());
   }

@@ -50,6 +50,25 @@ final class WorkerFaultsTest {
   }
 
   @Test
+  void shouldKeepTickingAfterTheHeapWasFull() throws Exception {
+    CountDownLatch failedTicks = new CountDownLatch(3);
+    subscribe(ConsumeOptions.DEFAULT, _ -> {});
+    until(broker::isSubscribed);
+
+    broker.onClockRead =
+        () -> {
+          if (Thread.currentThread().getName().equals("vez-timer") && failedTicks.getCount() > 0) {
+            failedTicks.countDown();
+            throw new OutOfMemoryError();
+          }
+        };
+
+    failedTicks.await();
+    broker.deliver("a");
+    until(() -> broker.acked().size() == 1);
+  }
+
+  @Test
   void shouldNotPassTheInterruptFlagOnToTheNextJob() {
     subscribe(
         ConsumeOptions.DEFAULT,

@@ -55,6 +55,9 @@ final class VezLifecycle implements SmartLifecycle {
   /** Tests replace it. Spring's shutdown hook closes the context. */
   volatile Runnable exit = () -> System.exit(1);
 
+  /** The variable that the client reads, too. Tests replace it. */
+  volatile String heartbeatFile = System.getenv().getOrDefault("VEZ_HEARTBEAT_FILE", "");
+
   private final VezClient client;
   private final VezProperties properties;
   private final ConfigurableListableBeanFactory beans;
@@ -163,8 +166,8 @@ final class VezLifecycle implements SmartLifecycle {
   }
 
   /** The client touches it only once it consumes, but a probe must not depend on the broker. */
-  private static void touchHeartbeatFile() {
-    String name = System.getenv().getOrDefault("VEZ_HEARTBEAT_FILE", "");
+  private void touchHeartbeatFile() {
+    String name = heartbeatFile;
     try {
       if (!name.isEmpty()) {
         Files.setLastModifiedTime(

@@ -3,18 +3,28 @@ package dev.vez.spring;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.vez.client.ConsumeOptions;
 import dev.vez.client.Decline;
 import dev.vez.client.HandlerResult;
 import dev.vez.client.HandlerTester;
 import dev.vez.client.Job;
+import dev.vez.client.JobHandler;
 import dev.vez.client.JobType;
 import dev.vez.client.Message;
 import dev.vez.client.Permanent;
+import dev.vez.client.RetryAfter;
+import dev.vez.client.Snooze;
+import io.micrometer.observation.Observation;
+import io.micrometer.observation.ObservationHandler;
 import io.micrometer.observation.ObservationRegistry;
 import jakarta.validation.Valid;
 import jakarta.validation.constraints.Email;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.nio.file.StandardWatchEventKinds;
+import java.nio.file.WatchService;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -24,6 +34,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -137,6 +148,40 @@ final class VezAutoConfigurationTest {
             });
   }
 
+  @Test
+  void shouldNotObserveARequestedRetryAsAnError() {
+    List<Throwable> errors = new ArrayList<>();
+    ObservationRegistry registry = ObservationRegistry.create();
+    registry
+        .observationConfig()
+        .observationHandler(
+            new ObservationHandler<>() {
+              @Override
+              public boolean supportsContext(Observation.Context context) {
+                return true;
+              }
+
+              @Override
+              public void onError(Observation.Context context) {
+                errors.add(context.getError());
+              }
+            });
+    Exception bug = new IllegalStateException();
+    Exception permanent = new Permanent("never");
+    Duration delay = Duration.ofSeconds(1);
+
+    for (Exception thrown : List.of(new RetryAfter(delay), bug, new Snooze(delay), permanent)) {
+      JobHandler failing =
+          job -> {
+            throw thrown;
+          };
+      var subscription = new Subscription("q", ConsumeOptions.DEFAULT, failing, List.of());
+      new HandlerTester().run(subscription.handler(registry), Message.of("q", "x"));
+    }
+
+    assertThat(errors).containsExactly(bug, permanent);
+  }
+
   private static Subscription onlySubscription(ConfigurableApplicationContext context) {
     List<Subscription> all =
         Subscription.ofAll(
@@ -248,7 +293,7 @@ final class VezAutoConfigurationTest {
 
   @Test
   @Tag("extended")
-  void shouldStartWhileDeclarationsTimeOutAndListenLater() throws Exception {
+  void shouldStartWhileDeclarationsTimeOutAndListenLater(@TempDir Path folder) throws Exception {
     try (FakeBroker broker = new FakeBroker()) {
       broker.isDown = true;
       runner
@@ -258,6 +303,11 @@ final class VezAutoConfigurationTest {
               context -> {
                 assertThat(context.getBean(HealthIndicator.class).health().getStatus())
                     .isEqualTo(Status.UP);
+                try (WatchService watcher = folder.getFileSystem().newWatchService()) {
+                  folder.register(watcher, StandardWatchEventKinds.ENTRY_CREATE);
+                  context.getBean(VezLifecycle.class).heartbeatFile = folder + "/heartbeat";
+                  assertThat(watcher.poll(1, TimeUnit.MINUTES)).as("a heartbeat").isNotNull();
+                }
 
                 broker.isDown = false;
 
