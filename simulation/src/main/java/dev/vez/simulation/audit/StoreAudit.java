@@ -68,7 +68,9 @@ final class StoreAudit {
 
   /** The store may fail between the commit of a settings change and its asynchronous answer. */
   private boolean mayBeCommitted(Event.Called called, long calledAt) {
-    return (called instanceof Event.CreateCalled || called instanceof Event.UpdateCalled)
+    return (called instanceof Event.CreateCalled
+            || called instanceof Event.UpdateCalled
+            || called instanceof Event.OverrideCalled)
         && configuredAt.getOrDefault(called.queue(), 0L) > calledAt;
   }
 

@@ -280,8 +280,9 @@ final class MessageLedger {
         this::leased, () -> standings.values().stream().flatMap(each -> each.values().stream()));
     for (Sweep redrive : told.values()) {
       if (stops.hasBegunCancellation()
+          || (!deleted.isEmpty() && moved.getOrDefault(redrive.id(), 0L) < redrive.changed())
           || regaining.keySet().stream().anyMatch(published::hasUsed)) {
-        // A cancellation or a replacement may have removed messages as soon as they had moved.
+        // Messages may have been cancelled, replaced or deleted with their new queue at once.
         moved.put(redrive.id(), redrive.changed());
       }
       if (moved.getOrDefault(redrive.id(), 0L) != redrive.changed()) {
