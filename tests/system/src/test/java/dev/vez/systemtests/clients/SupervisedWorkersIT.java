@@ -156,6 +156,10 @@ final class SupervisedWorkersIT {
 
   /** Skips the delays between the crashes, which grow to minutes. */
   private void crash(SupervisedWorker worker) throws Exception {
+    // The culprit needs a neighbour, but with two processes it would usually get the idle one.
+    for (int i = 1; i < 2 * SupervisedWorker.CONCURRENCY; i++) {
+      publishInnocent(500 + 100 * i);
+    }
     Published culprit =
         vez.publish(
             Message.of(queue, "kills")
@@ -182,12 +186,16 @@ final class SupervisedWorkersIT {
         what,
         worker,
         () -> {
-          String payload = INNOCENT + innocent.size();
-          String tenant = innocent.size() % 2 == 0 ? "zenith" : "initech";
-          innocent.add(payload);
-          var _ = vez.publish(Message.of(queue, payload).tenant(tenant).header("takes_ms", "150"));
+          publishInnocent(150);
           return condition.getAsBoolean();
         });
+  }
+
+  private void publishInnocent(int millis) {
+    String payload = INNOCENT + innocent.size();
+    String tenant = innocent.size() % 2 == 0 ? "zenith" : "initech";
+    innocent.add(payload);
+    var _ = vez.publish(Message.of(queue, payload).tenant(tenant).header("takes_ms", "" + millis));
   }
 
   private static void superviseUntil(
