@@ -125,7 +125,7 @@ def test_starts_a_job_only_after_its_report_is_sent():
     assert next(requests).HasField("open")
     shell._machine.opened(1 << 20)
     assert next(requests).credit
-    delivery = {"lease_id": b"a", "lease_ms": 3_600_000, "visibility_timeout_ms": 3_600_000}
+    delivery = {"lease_id": b"a", "message": {"id": "a"}, "lease_ms": 3_600_000}
     shell._machine.response(service_pb2.SubscribeResponse(deliveries=[delivery]), _consumer._clock())
 
     assert (next(requests).started, started) == (b"a", [])
