@@ -32,7 +32,11 @@ record Requirement(String description, List<String> check) {
           "import grpc, google.protobuf");
 
   static final Requirement CELERY =
-      of("python3, and: pip install celery packaging redis", "python3", "-c", "import celery, redis");
+      of(
+          "python3, and: pip install celery packaging redis",
+          "python3",
+          "-c",
+          "import celery, redis");
 
   static final Requirement GRAPHILE =
       of(
