@@ -210,7 +210,7 @@ def test_starts_without_its_broker(project, stack):
     port = free_port()
     app = Application(project, stack, f"http://127.0.0.1:{port}")
     wait_until(lambda: f"127.0.0.1:{port}" in app.log.read_text())
-    assert app.name != "spring-boot" or app.health() == "DOWN"
+    assert app.name != "spring-boot" or app.health() == "UP"  # A restart would not end the outage.
 
     broker = stack.enter_context(testing.broker(f"--set=server.listen_addr=127.0.0.1:{port}"))
     wait_until(lambda: "code" not in explain(broker, app.queue))
