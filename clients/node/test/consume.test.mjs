@@ -118,15 +118,20 @@ test('stores the causes of an error', async (t) => {
   });
 });
 
+/** Source code that lets a program advance its monotonic clock by raising `skippedMs`. */
+const ADJUSTABLE_CLOCK = `
+  const now = performance.now.bind(performance);
+  let skippedMs = 0;
+  Object.defineProperty(performance, 'now', { value: () => now() + skippedMs });
+`;
+
 test('serves other tenants while handlers hang, and exits when four do', async (t) => {
   const [client, queue] = [clientOf(t), await createQueue({ timeoutMs: 1, visibilityTimeoutMs: 3_600_000 })];
   await client.publishAll(messagesOf(queue, Array(4).fill('hangs'), { tenant: 'acme' }));
   await client.publish(queue, 'returns', { tenant: 'zenith' });
   const worker = program(
     t,
-    `const now = performance.now.bind(performance);
-    let skippedMs = 0;
-    Object.defineProperty(performance, 'now', { value: () => now() + skippedMs });
+    `${ADJUSTABLE_CLOCK}
     const client = new Client({ onOutcome: (job, { kind, error }) => console.log(job.tenant, kind, error?.name) });
     client.consume('${queue}', (job) => job.tenant === 'zenith' || new Promise(() => {
       job.stop.onabort = () => (skippedMs += 5_000);
@@ -151,9 +156,7 @@ test('exits although a hung handler blocks the thread pool of libuv', async (t) 
   const worker = program(
     t,
     `import { open } from 'node:fs/promises';
-    const now = performance.now.bind(performance);
-    let skippedMs = 0;
-    Object.defineProperty(performance, 'now', { value: () => now() + skippedMs });
+    ${ADJUSTABLE_CLOCK}
     const client = new Client();
     client.consume('${queue}', (job) => {
       job.stop.onabort = () => (skippedMs += 5_000);

@@ -34,6 +34,7 @@ _CLIENT = "vez-python/1.0.0-rc.1"
 # What a request needs beside a large ack, such as the report of a start.
 _REQUEST_OVERHEAD_BYTES = 64
 
+# How long a request may wait for the acks of further short jobs.
 _LINGER_SECONDS = 0.002
 
 
@@ -211,6 +212,7 @@ class Shell:
             self._notify()
 
     def _notify(self) -> None:
+        """Wakes the thread that sends requests, unless it is lingering and may continue to."""
         if not (self._is_lingering and self._machine.may_linger):
             self._news.notify_all()
 

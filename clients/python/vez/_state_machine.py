@@ -33,7 +33,7 @@ _BACKOFF_RESET = 10 * SECOND
 
 _ABANDONED_MIN = 4  # A worker ends once it has as many abandoned handlers as slots, but at least this many.
 _DECLINED_TYPES_MAX = 100
-_LINGERING_MAX = 64
+_LINGERING_MAX = 64  # The shell stops lingering once this many settlements and extensions are queued.
 _SECONDS_MAX = 253_370_764_800  # The start of the year 9999. Date libraries end soon after it.
 
 _NOT_FOUND = 5

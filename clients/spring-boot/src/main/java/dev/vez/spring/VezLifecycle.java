@@ -55,7 +55,7 @@ final class VezLifecycle implements SmartLifecycle {
   /** Tests replace it. Spring's shutdown hook closes the context. */
   volatile Runnable exit = () -> System.exit(1);
 
-  /** The variable that the client reads, too. Tests replace it. */
+  /** The same file that the client touches; empty for none. Tests replace it. */
   volatile String heartbeatFile = System.getenv().getOrDefault("VEZ_HEARTBEAT_FILE", "");
 
   private final VezClient client;
@@ -167,11 +167,10 @@ final class VezLifecycle implements SmartLifecycle {
 
   /** The client touches it only once it consumes, but a probe must not depend on the broker. */
   private void touchHeartbeatFile() {
-    String name = heartbeatFile;
     try {
-      if (!name.isEmpty()) {
-        Files.setLastModifiedTime(
-            Files.write(Path.of(name), new byte[0], CREATE, APPEND), FileTime.from(Instant.now()));
+      if (!heartbeatFile.isEmpty()) {
+        Path file = Files.write(Path.of(heartbeatFile), new byte[0], CREATE, APPEND);
+        Files.setLastModifiedTime(file, FileTime.from(Instant.now()));
       }
     } catch (IOException e) {
       throw new UncheckedIOException("Cannot write VEZ_HEARTBEAT_FILE: " + e, e);

@@ -282,7 +282,7 @@ final class MessageLedger {
       if (stops.hasBegunCancellation()
           || (!deleted.isEmpty() && moved.getOrDefault(redrive.id(), 0L) < redrive.changed())
           || regaining.keySet().stream().anyMatch(published::hasUsed)) {
-        // Messages may have been cancelled, replaced or deleted with their new queue at once.
+        // This entry may have cancelled or replaced moved messages, or deleted their new queue.
         moved.put(redrive.id(), redrive.changed());
       }
       if (moved.getOrDefault(redrive.id(), 0L) != redrive.changed()) {
