@@ -23,6 +23,8 @@ import dev.vez.systemtests.harness.ReceivedMessage;
 import dev.vez.systemtests.harness.TestClient;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.BlockingQueue;
@@ -115,7 +117,13 @@ final class GroupRoutingIT {
                 .flatMap(text -> Stream.of(Message.of("bills", text), Message.of("mail", text)))
                 .toList());
     for (String queue : List.of("bills", "mail")) {
-      assertThat(client.take(queue, texts.size())).map(Job::text).isEqualTo(texts);
+      // Deliveries cannot show the order: one that a leader change interrupts arrives last.
+      String peek = "{'queue': '%s', 'limit': 20}".formatted(queue);
+      List<String> ids = values(api.call(ADMIN + "PeekMessages", peek), "id");
+      List<Job> jobs = new ArrayList<>(client.takeInAnyOrder(queue, texts.size()));
+      jobs.sort(Comparator.comparing(job -> ids.indexOf(job.id())));
+      assertThat(ids).hasSameSizeAs(texts);
+      assertThat(jobs).map(Job::text).isEqualTo(texts);
     }
     api.call(ApiClient.PUBLISH, "{'queue': 'bills', 'messages': [{}]}");
     String ack = "{'queue': 'bills', 'acks': [%s]}".formatted(api.receive("bills").get("leaseId"));
