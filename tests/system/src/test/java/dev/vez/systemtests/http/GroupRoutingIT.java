@@ -121,7 +121,7 @@ final class GroupRoutingIT {
       String peek = "{'queue': '%s', 'limit': 20}".formatted(queue);
       List<String> ids = values(api.call(ADMIN + "PeekMessages", peek), "id");
       List<Job> jobs = new ArrayList<>(client.takeInAnyOrder(queue, texts.size()));
-      jobs.sort(Comparator.comparing(job -> ids.indexOf(job.id())));
+      jobs.sort(Comparator.comparingInt(job -> ids.indexOf(job.id())));
       assertThat(ids).hasSameSizeAs(texts);
       assertThat(jobs).map(Job::text).isEqualTo(texts);
     }
