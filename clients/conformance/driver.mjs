@@ -82,7 +82,7 @@ const addEffects = (job, name) => {
   if (headers.then) {
     const lane = headers.then_lane === 'none' ? '' : headers.then_lane;
     const options = { headers: { takes_ms: '300' }, uniqueKey: headers.then_key, lane };
-    job.then(new Message(headers.then, `${name} next${' '.repeat(headers.then_bytes ?? 0)}`, options));
+    job.chain(new Message(headers.then, `${name} next${' '.repeat(headers.then_bytes ?? 0)}`, options));
   }
   if (headers.fan_out) {
     job.batch(new Message(queue, `${name} done`), (batch) => {

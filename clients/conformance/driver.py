@@ -90,7 +90,7 @@ def add_effects(job, name):
         padding = " " * int(job.headers.get("then_bytes", 0))
         lane = job.headers.get("then_lane")
         options = {"unique_key": job.headers.get("then_key", ""), "lane": "" if lane == "none" else lane}
-        job.then(vez.Message(job.headers["then"], name + " next" + padding, headers={"takes_ms": "300"}, **options))
+        job.chain(vez.Message(job.headers["then"], name + " next" + padding, headers={"takes_ms": "300"}, **options))
     if "fan_out" in job.headers:
         with job.batch(vez.Message(job.queue, name + " done")) as batch:
             for _ in range(int(job.headers["fan_out"])):

@@ -55,7 +55,7 @@ type Options struct {
 	OnOutcome OutcomeHook
 
 	// Headers returns context, such as a request ID, for all published messages except schedules. A message's own headers take
-	// precedence. For Job.Then, it gets the handler's context.
+	// precedence. For Job.Chain, it gets the handler's context.
 	Headers func(ctx context.Context) map[string]string
 
 	// OnPublish lets tracers, such as the module vezotel, observe publishing.

@@ -17,7 +17,7 @@
 //
 // # Workflows
 //
-// [Job.Then] publishes the next step with the ack, and [Client.Batch] runs one job after many others. [Cron] and [Every]
+// [Job.Chain] publishes the next step with the ack, and [Client.Batch] runs one job after many others. [Cron] and [Every]
 // repeat a job. [Client.Lookup] waits for a result, and [Client.Cancel] cancels a job.
 //
 // # Testing

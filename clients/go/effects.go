@@ -66,14 +66,14 @@ func WithResult[T, R any](handler func(ctx context.Context, job *Job, payload T)
 	}
 }
 
-// Then publishes a message with the ack: exactly once if the job succeeds, and otherwise not at all. It returns at once.
+// Chain publishes a message with the ack: exactly once if the job succeeds, and otherwise not at all. It returns at once.
 //
 // The message gets the job's tenant and, by default, its lane. It takes no idempotency key. If the job is a member of a batch,
 // the message joins that batch, unless it is a schedule. A job can publish 1,024 messages.
 //
 // If Then returns an error, the attempt fails, even if the handler returns nil. If the broker rejects a message, for example because
 // its unique key is held, the job becomes a dead letter. A cancelled job publishes nothing.
-func (j *Job) Then(next Message) error {
+func (j *Job) Chain(next Message) error {
 	message, err := j.encode(next, Message.encodeOrdinary)
 	if message.GetRepeat() != nil {
 		return j.add(next.queue, message, nil, err)
@@ -81,13 +81,13 @@ func (j *Job) Then(next Message) error {
 	return j.add(next.queue, message, j.own().batch, err)
 }
 
-// ThenOutsideBatch is like [Job.Then], but the job's batch does not wait for the message.
-func (j *Job) ThenOutsideBatch(next Message) error {
+// ChainOutsideBatch is like [Job.Chain], but the job's batch does not wait for the message.
+func (j *Job) ChainOutsideBatch(next Message) error {
 	message, err := j.encode(next, Message.encodeOrdinary)
 	return j.add(next.queue, message, nil, err)
 }
 
-// Batch is like [Client.Batch], but the ack publishes the follow-up and its members, as it does for [Job.Then].
+// Batch is like [Client.Batch], but the ack publishes the follow-up and its members, as it does for [Job.Chain].
 func (j *Job) Batch(followUp Message, fill func(batch *Batch) error) error {
 	own := j.own()
 	message, err := j.encode(followUp, Message.encodeFollowUp)
@@ -173,7 +173,7 @@ func (j *Job) Progress() json.RawMessage {
 	return json.RawMessage(j.own().lastProgress())
 }
 
-// Effects is for unit tests. It returns the messages of [Job.Then] and [Job.Batch] as the jobs of their handlers, the
+// Effects is for unit tests. It returns the messages of [Job.Chain] and [Job.Batch] as the jobs of their handlers, the
 // result of a handler from [Returning], and the error with which the attempt would fail even if the handler has returned
 // nil.
 func (j *Job) Effects() (published []*Job, result json.RawMessage, err error) {

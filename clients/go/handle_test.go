@@ -48,7 +48,7 @@ func TestCancelledJobStopsBeforeItsNextExtensionAndPublishesNothing(t *testing.T
 		if <-ctx.Done(); isLate(start, 3*time.Second) {
 			t.Error("Expected the stop signal before the next extension")
 		}
-		return job.Then(vez.NewMessage(queue, "next"))
+		return job.Chain(vez.NewMessage(queue, "next"))
 	})
 	await(t, "a warning", func() bool { return warnings(published.ID, "not published") > 0 })
 	if awaitDepth(t, queue, 0); warnings(published.ID, "") != 1 {
@@ -60,14 +60,14 @@ func TestConflictInAChainIsPermanent(t *testing.T) {
 	queue, held := queueWith(t, vez.Settings{}), vez.NewMessage(newQueue(t), nil, vez.UniqueKey("k"))
 	publishMessage(t, held)
 	published := publishMessage(t, vez.NewMessage(queue, nil, vez.Keep(time.Hour)))
-	broker.Drain(t, queue, vez.HandlerFunc(func(_ context.Context, job *vez.Job) error { return job.Then(held) }))
+	broker.Drain(t, queue, vez.HandlerFunc(func(_ context.Context, job *vez.Job) error { return job.Chain(held) }))
 	lookup(t, published, 0, vez.StateDead)
 }
 
 func TestRunShowsInheritedLanes(t *testing.T) {
 	published := veztest.Run(t, vez.HandlerFunc(func(_ context.Context, job *vez.Job) error {
-		job.Then(vez.NewMessage("q", nil))
-		return job.Then(vez.NewMessage("q", nil, vez.Lane("")))
+		job.Chain(vez.NewMessage("q", nil))
+		return job.Chain(vez.NewMessage("q", nil, vez.Lane("")))
 	}), vez.NewMessage("q", nil, vez.Lane("import"))).Published
 	if published[0].Lane != "import" || published[1].Lane != "" {
 		t.Errorf("Got %q and %q", published[0].Lane, published[1].Lane)

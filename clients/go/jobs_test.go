@@ -40,9 +40,9 @@ func TestInvalidOptionsOfJobsNameTheirField(t *testing.T) {
 func TestIgnoredErrorFailsTheJob(t *testing.T) {
 	queue, other := newQueue(t), newQueue(t)
 	mistakes := map[string]func(*vez.Job){
-		"Tenant":         func(job *vez.Job) { job.Then(vez.NewMessage(other, "x", vez.Tenant("other"))) },
-		"IdempotencyKey": func(job *vez.Job) { job.Then(vez.NewMessage(other, "x", vez.IdempotencyKey("k"))) },
-		"payload":        func(job *vez.Job) { job.Then(vez.NewMessage(other, make(chan int))) },
+		"Tenant":         func(job *vez.Job) { job.Chain(vez.NewMessage(other, "x", vez.Tenant("other"))) },
+		"IdempotencyKey": func(job *vez.Job) { job.Chain(vez.NewMessage(other, "x", vez.IdempotencyKey("k"))) },
+		"payload":        func(job *vez.Job) { job.Chain(vez.NewMessage(other, make(chan int))) },
 		"panicked": func(job *vez.Job) {
 			defer func() { recover() }()
 			job.Batch(vez.NewMessage(other, "x"), func(*vez.Batch) error { panic("a defect") })
@@ -52,7 +52,7 @@ func TestIgnoredErrorFailsTheJob(t *testing.T) {
 		},
 	}
 	var handler vez.HandlerFunc = func(_ context.Context, job *vez.Job) error {
-		job.Then(vez.NewMessage(other, "valid"))
+		job.Chain(vez.NewMessage(other, "valid"))
 		mistakes[job.UniqueKey](job)
 		return nil
 	}
@@ -87,7 +87,7 @@ func TestInvalidProgressIsLoggedOnce(t *testing.T) {
 func TestRunReturnsTheEffectsOfAHandler(t *testing.T) {
 	outcome := veztest.Run(t, vez.Returning(func(_ context.Context, job *vez.Job) (int, error) {
 		must(t, job.SetProgress("half"))
-		return 42, job.Then(vez.NewMessage("mails", "receipt", vez.Lane("receipts")))
+		return 42, job.Chain(vez.NewMessage("mails", "receipt", vez.Lane("receipts")))
 	}), vez.NewMessage("q", "x", vez.Tenant("acme")))
 	if string(outcome.Result) != "42" || string(outcome.Progress) != `"half"` || len(outcome.Published) != 1 {
 		t.Fatalf("Got %+v", outcome)

@@ -86,7 +86,7 @@ func TestRunDeadLettersAJobWhoseMessagesConflict(t *testing.T) {
 		expected      vez.VerdictKind
 	}{{key, key, vez.KindPermanent}, {every, skip, vez.KindPermanent}, {key, skip, vez.KindAck}, {every, every, vez.KindAck}} {
 		handler := vez.HandlerFunc(func(_ context.Context, job *vez.Job) error {
-			return errors.Join(job.Then(vez.NewMessage("q", 1, key, each.first)), job.Then(vez.NewMessage("q", 2, key, each.second)))
+			return errors.Join(job.Chain(vez.NewMessage("q", 1, key, each.first)), job.Chain(vez.NewMessage("q", 2, key, each.second)))
 		})
 		if outcome := veztest.Run(t, handler, vez.NewMessage("q", 0)); outcome.Verdict != each.expected {
 			t.Errorf("Case %d: unexpected outcome %+v", i, outcome)

@@ -137,7 +137,7 @@ func MaxDelay(delay time.Duration) Option {
 }
 
 // Lane puts the message into a lane of its tenant, in up to 128 bytes. Lanes take turns, and have the limits Settings.PerLane.
-// The messages of [Job.Then] and [Job.Batch] inherit the job's lane by default; an empty lane means none.
+// The messages of [Job.Chain] and [Job.Batch] inherit the job's lane by default; an empty lane means none.
 func Lane(lane string) Option {
 	return text("Lane", lane, func(m *draft) { m.Lane = &lane })
 }

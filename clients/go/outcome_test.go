@@ -36,7 +36,7 @@ func TestOutcomeIsTheDecisionOfTheBroker(t *testing.T) {
 		"{retrying retry_after: 1h0m0s false}": func(*vez.Job) error { return vez.RetryAfter(time.Hour) },
 		"{postponed too new false}":            func(*vez.Job) error { return vez.Decline(errors.New("too new")) },
 		"{dead permanent failure true}":        func(*vez.Job) error { return vez.Permanent(nil) },
-		"{dead cannot publish the job's":       func(job *vez.Job) error { return job.Then(vez.NewMessage("missing", nil)) },
+		"{dead cannot publish the job's":       func(job *vez.Job) error { return job.Chain(vez.NewMessage("missing", nil)) },
 	} {
 		queue := queueWith(t, vez.Settings{})
 		publish(t, client, queue, "job")

@@ -399,13 +399,10 @@ export interface Job<T = unknown> {
    * rejects one, for example for a key conflict, the job becomes a dead letter. A cancelled job publishes nothing.
    * Throws if the handler has ended, or if the message has an `idempotencyKey`.
    */
-  then(message: Message, options?: { outsideBatch?: boolean }): void;
-
-  /** Only for promises, which call `then` on any value. A job is not a promise: awaiting it returns the job. */
-  then(resolve: (job: Omit<Job<T>, 'then'>) => void): void;
+  chain(message: Message, options?: { outsideBatch?: boolean }): void;
 
   /**
-   * Like `Client.batch`, but the ack publishes the follow-up and its members, as it does for `then`. If `fill` throws,
+   * Like `Client.batch`, but the ack publishes the follow-up and its members, as it does for `chain`. If `fill` throws,
    * the call rejects with that error, and the job publishes none of them. Resolves to the follow-up's handle.
    */
   batch(followUp: Message, fill: (batch: Batch<void>) => unknown, options?: BatchOptions): Promise<Handle>;

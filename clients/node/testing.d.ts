@@ -44,7 +44,7 @@ export interface HandlerResult {
   /** The last value of `job.setProgress`. */
   progress?: unknown;
 
-  /** The messages of `job.then` and `job.batch`, as the jobs of their handlers; empty after a failure. */
+  /** The messages of `job.chain` and `job.batch`, as the jobs of their handlers; empty after a failure. */
   published: Job[];
 }
 

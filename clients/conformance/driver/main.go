@@ -161,7 +161,7 @@ func addEffects(job *vez.Job, name string) {
 		} else if lane != "" {
 			options = append(options, vez.Lane(lane))
 		}
-		job.Then(vez.NewMessage(queue, name+" next"+strings.Repeat(" ", number(job.Headers["then_bytes"])), options...))
+		job.Chain(vez.NewMessage(queue, name+" next"+strings.Repeat(" ", number(job.Headers["then_bytes"])), options...))
 	}
 	if members := number(job.Headers["fan_out"]); members > 0 {
 		job.Batch(vez.NewMessage(job.Queue, name+" done"), func(batch *vez.Batch) error {

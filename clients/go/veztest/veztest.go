@@ -47,7 +47,7 @@ type HandlerResult struct {
 	// Result is the value of a handler from vez.Returning, and Progress the last value of Job.SetProgress.
 	Result, Progress json.RawMessage
 
-	// Published contains the messages of Job.Then and Job.Batch, as the jobs of their handlers. It is empty after a failure.
+	// Published contains the messages of Job.Chain and Job.Batch, as the jobs of their handlers. It is empty after a failure.
 	Published []*vez.Job
 }
 

@@ -101,8 +101,6 @@ const STATE = Symbol('state');
  * keep its finished job alive until the next full collection. That costs a third of the throughput of empty jobs.
  */
 class JobState {
-  isResolving = false;
-
   constructor(controller, effects, next) {
     this.controller = controller;
     this.effects = effects;
@@ -168,8 +166,8 @@ class Job {
     Object.defineProperty(this, 'stopReason', ACCESSORS.stopReason);
   }
 
-  get then() {
-    return this[STATE].isResolving ? undefined : this[STATE].next;
+  get chain() {
+    return this[STATE].next;
   }
 
   /** With `data` undefined, a handler that was written for BullMQ could succeed without its payload. */
@@ -192,23 +190,14 @@ const jobOf = (delivery, controller, effects, limits) => {
   const tenant = delivery.message.tenant || metadata.tenant;
   const add = (queue, message, batch) => effects.add(queue, within(tenant, message, batch));
 
-  // This is job.then.
+  // This is job.chain.
   const next = (message, options = {}, ...rest) => {
     if (typeof message === 'function') {
-      if (typeof options !== 'function') {
-        throw new TypeError('job.then takes a message, not a callback. Consume its queue to run the step');
-      }
-      // `await job` and `return job` treat the job as a thenable. Hide `then` while resolving, to avoid an endless loop.
-      state.isResolving = true;
-      try {
-        return void message(job);
-      } finally {
-        state.isResolving = false;
-      }
+      throw new TypeError('job.chain takes a message, not a callback. Consume its queue to run the step');
     }
     const encoded = encode(message);
-    validate.noMore('then(message, { outsideBatch })', rest);
-    const { outsideBatch } = validate.options('the options of then', options, { outsideBatch: false });
+    validate.noMore('chain(message, { outsideBatch })', rest);
+    const { outsideBatch } = validate.options('the options of chain', options, { outsideBatch: false });
     const isOutside = validate.boolean('outsideBatch', outsideBatch) || encoded.repeat;
     add(message.queue, encoded, isOutside ? undefined : effects.batch);
   };

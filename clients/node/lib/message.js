@@ -106,7 +106,7 @@ const withJitter = (rule, jitterMs) => {
   return { ...rule, jitterMs: number('jitterMs', jitterMs, 0, Math.min(rule.everyMs ?? Infinity, JITTER_MS_MAX)) };
 };
 
-/** The broker checks these too, but for `job.then` only after the work is done, and never in a unit test. */
+/** The broker checks these too, but for `job.chain` only after the work is done, and never in a unit test. */
 const checkCombination = ({ uniqueKey, idempotencyKey, keepMs, maxDelayMs, repeat }, { onConflict, handle }) => {
   if (!uniqueKey && (repeat || onConflict !== 'fail')) {
     throw new TypeError(`uniqueKey is required for ${repeat ? 'a schedule' : `onConflict: '${onConflict}'`}`);

@@ -160,7 +160,7 @@ it('run dead-letters a job whose messages conflict', async () => {
     ['ack', keyed(), keyed({ onConflict: 'skip' }), keyed({}, 'other')],
     ['ack', schedule, schedule],
   ]) {
-    assert.equal((await run((job) => messages.forEach((each) => job.then(each)), keyed())).verdict, expected);
+    assert.equal((await run((job) => messages.forEach((each) => job.chain(each)), keyed())).verdict, expected);
   }
 });
 

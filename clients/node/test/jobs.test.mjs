@@ -17,7 +17,7 @@ describe('a job', () => {
 
     const { verdict, published } = await run(async (given) => {
       const awaited = await Promise.resolve(given);
-      awaited.then(new Message('mails', { order: 7 }, { lane: 'receipts' }));
+      awaited.chain(new Message('mails', { order: 7 }, { lane: 'receipts' }));
       return awaited;
     }, MESSAGE);
 
@@ -30,20 +30,20 @@ describe('a job', () => {
 
   it('fails with a text that names the mistake of its handler', async () => {
     for (const [handler, text] of [
-      [(job) => job.then(new Message('q', 'x', { tenant: 'other' })), /tenant must be 'acme'/],
-      [(job) => job.then(new Message('q', 'x', { idempotencyKey: 'k' })), /idempotencyKey is not allowed/],
-      [(job) => job.then(new Message('q', 'x', { uniqueKey: 'n', everyMs: 60 })), /everyMs must be at least 1000/],
+      [(job) => job.chain(new Message('q', 'x', { tenant: 'other' })), /tenant must be 'acme'/],
+      [(job) => job.chain(new Message('q', 'x', { idempotencyKey: 'k' })), /idempotencyKey is not allowed/],
+      [(job) => job.chain(new Message('q', 'x', { uniqueKey: 'n', everyMs: 60 })), /everyMs must be at least 1000/],
       [
-        (job) => job.then(new Message('q', 'x', { uniqueKey: 'n', repeat: { every: 1_000 } })),
+        (job) => job.chain(new Message('q', 'x', { uniqueKey: 'n', repeat: { every: 1_000 } })),
         /Unknown property 'repeat'/,
       ],
-      [(job) => job.then(new Message('q', 'x', { cron: '* * * * *' })), /uniqueKey is required for a schedule/],
-      [(job) => Array.from({ length: 1_025 }, () => job.then(MESSAGE)), /at most 1024 messages/],
-      [(job) => job.then(() => assert.fail()), /not a callback/],
+      [(job) => job.chain(new Message('q', 'x', { cron: '* * * * *' })), /uniqueKey is required for a schedule/],
+      [(job) => Array.from({ length: 1_025 }, () => job.chain(MESSAGE)), /at most 1024 messages/],
+      [(job) => job.chain(() => assert.fail()), /not a callback/],
       [(job) => job.batch(MESSAGE), /second argument/],
       [(job) => void job.batch(MESSAGE, () => sleep(1).then(() => assert.fail('not awaited'))), /not awaited/],
-      [(job) => job.then(new Message('q', 'x', { keepMs: 60 })), /keepMs must be 0, or at least 1000 milliseconds/],
-      [(job) => job.then('q', 'x'), /Message is required/],
+      [(job) => job.chain(new Message('q', 'x', { keepMs: 60 })), /keepMs must be 0, or at least 1000 milliseconds/],
+      [(job) => job.chain('q', 'x'), /Message is required/],
       [(job) => (job.result = 1), /returned by the handler/],
       [(job) => job.setProgress('x'.repeat(1_024)), /progress must be at most 1024 bytes/],
       [(job) => (job.progress = 1), /setProgress/],
@@ -63,7 +63,7 @@ describe('a job', () => {
     };
 
     const { verdict, published } = await run(async (job) => {
-      job.then(new Message('before', 'x'));
+      job.chain(new Message('before', 'x'));
       await assert.rejects(job.batch(new Message('mails', 'x'), fill), /incomplete/);
       assert.throws(() => kept.publish('rows', 'late'), /not open/);
       job.batch(new Message('summaries', 'x'), (batch) => sleep(1).then(() => batch.publish('pages', 'x'))); // Without await.
@@ -73,7 +73,7 @@ describe('a job', () => {
   });
 
   it('passes its lane on, unless a message sets a lane or none', async () => {
-    const handler = (job) => [undefined, 'own', ''].forEach((lane) => job.then(new Message('q', 'x', { lane })));
+    const handler = (job) => [undefined, 'own', ''].forEach((lane) => job.chain(new Message('q', 'x', { lane })));
     const { published } = await run(handler, new Message('q', 'x', { lane: 'import' }));
     assert.deepEqual(
       published.map(({ lane }) => lane),
@@ -85,7 +85,7 @@ describe('a job', () => {
     const [log, client, queue] = [logOf(t), clientOf(t), await createQueue()];
     const published = await client.publish(queue, 'x', { handle: true });
     client.consume(queue, async (job) => {
-      job.then(new Message(queue, 'next'));
+      job.chain(new Message(queue, 'next'));
       await client.cancel(published);
       await until(() => job.stopReason);
     });
@@ -100,7 +100,7 @@ describe('a job', () => {
     const held = new Message(await createQueue(), 'x', { uniqueKey: 'k' });
     await client.publishAll([held, new Message(queue, 'x')]);
     const consumer = client.consume(queue, async (job) => {
-      job.then(held);
+      job.chain(held);
       consumer.stop();
       await until(() => job.stopReason);
     });
@@ -111,7 +111,7 @@ describe('a job', () => {
 
   it('rejects a message after its handler has ended', async () => {
     let late;
-    await run((job) => void (late = sleep(1).then(() => job.then(MESSAGE))), MESSAGE);
+    await run((job) => void (late = sleep(1).then(() => job.chain(MESSAGE))), MESSAGE);
     await assert.rejects(late, /Is an await missing/);
   });
 

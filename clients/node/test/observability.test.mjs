@@ -61,7 +61,7 @@ test('adds headers to every kind of message', async (t) => {
   await client.publishAll([message, new Message(first, '')]);
   await client.publish(message);
   await client.batch(message, (batch) => batch.publish(message));
-  client.consume(first, (job) => job.then(message));
+  client.consume(first, (job) => job.chain(message));
   const { options, ...row } = client.outboxRow(message);
   assert.deepEqual(row, { queue, tenant: '', type: '', payload: Buffer.from('x') });
   for (const { headers } of [...(await take(queue, 5)), root.lookupType('vez.v1.NewMessage').decode(options)]) {
@@ -100,7 +100,7 @@ test("reports the broker's decision to the hook, and awaits it", async (t) => {
     throws: fail,
     delays: () => Promise.reject(new RetryAfter({ hours: 1 })),
     declines: () => Promise.reject(new Decline('too new')),
-    chains: (job) => job.then(new Message('missing-queue', '')),
+    chains: (job) => job.chain(new Message('missing-queue', '')),
   };
   const onOutcome = async (job, { kind, error, isError }) => {
     await (job.type === 'chains' && client.close());
@@ -184,7 +184,7 @@ test('one trace leads from a request through a chain', async (t) => {
     return client.publish(queue, '', { type: 'first', tenant: 'acme' });
   });
   client.consume(queue, (job) =>
-    job.type === 'first' ? job.then(new Message(queue, '', { type: 'second' })) : fail(),
+    job.type === 'first' ? job.chain(new Message(queue, '', { type: 'second' })) : fail(),
   );
   await until(() => exporter.getFinishedSpans().length === 4);
 

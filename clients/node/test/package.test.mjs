@@ -108,7 +108,7 @@ describe('the installed package', () => {
       client.consume('q', handle).stop();
       run(handle, new Message('q', { doc: 42 }), { attempts: 1 });
       client.consume('q', async (job: Job<number>) => {
-        job.then(new Message('next', job.counts?.failed));
+        job.chain(new Message('next', job.counts?.failed));
         return (await Promise.resolve(job)).json().toFixed();
       });
       client

@@ -62,7 +62,7 @@ def return_unstorable(is_large):
 
 @task(takes_context=True)
 def continue_in_a_missing_queue(context):
-    context.job.then(vez.Message("missing", ""))
+    context.job.chain(vez.Message("missing", ""))
 
 
 used_connections = []
@@ -398,7 +398,7 @@ def count(context):
 @task(takes_context=True)
 def fan_out(context):
     job = context.job
-    job.then(add.using(queue_name=job.queue).message(1, 1))
+    job.chain(add.using(queue_name=job.queue).message(1, 1))
     with job.batch(count.using(queue_name=job.queue).message()) as batch:
         batch.publish(fail.using(queue_name=job.queue).message(True))
 

@@ -136,7 +136,7 @@ def test_schedule_and_follow_up_omit_defaults_but_not_options(client, queue):
 def test_run_dead_letters_a_job_whose_messages_conflict(first, second, verdict):
     def handler(job):
         for queue, options in (("q", first), ("other", {}), ("q", second)):
-            job.then(vez.Message(queue, "", unique_key="k", **options))
+            job.chain(vez.Message(queue, "", unique_key="k", **options))
 
     assert testing.run(handler, ping.message({})).verdict == verdict
 

@@ -41,10 +41,10 @@ def test_invalid_option_names_its_field(options, field):
 @pytest.mark.parametrize(
     ("handler", "text"),
     [
-        (lambda job: job.then(vez.Message("q", "x", tenant="other")), "tenant must be 'acme'"),
-        (lambda job: job.then(vez.Message("q", "x", idempotency_key="k")), "idempotency_key"),
-        (lambda job: [job.then(vez.Message("q", "x")) for _ in range(1_025)], "at most 1024 messages"),
-        (lambda job: pickle.loads(pickle.dumps(job)).then(vez.Message("q", "x")), "another process"),
+        (lambda job: job.chain(vez.Message("q", "x", tenant="other")), "tenant must be 'acme'"),
+        (lambda job: job.chain(vez.Message("q", "x", idempotency_key="k")), "idempotency_key"),
+        (lambda job: [job.chain(vez.Message("q", "x")) for _ in range(1_025)], "at most 1024 messages"),
+        (lambda job: pickle.loads(pickle.dumps(job)).chain(vez.Message("q", "x")), "another process"),
         (lambda job: job.batch(vez.Message("q", "x")), "needs a 'with' block"),
         (lambda job: job.batch(vez.Message("q", "x")).publish(vez.Message("q", "x")), "inside its 'with' block"),
         (lambda job: job.set_progress("x" * 1_024), "progress must be at most 1024 bytes"),
@@ -78,7 +78,7 @@ def test_handler_continues_at_its_checkpoint_and_reads_counts():
 
 def test_job_does_not_publish_a_batch_whose_block_has_failed():
     def handler(job):
-        job.then(vez.Message("before", "x"))
+        job.chain(vez.Message("before", "x"))
         with pytest.raises(KeyError), job.batch(vez.Message("mails", "x")) as batch:
             batch.publish(vez.Message("rows", "x"))
             raise KeyError
@@ -92,7 +92,7 @@ def test_then_fails_after_the_handler_has_ended(broker, client, queue):
     client.consume(queue, jobs.append)
     wait_until(lambda: broker.depth(queue) == 0)
     with pytest.raises(RuntimeError, match="handler has ended"):
-        jobs[0].then(vez.Message(queue, "late"))
+        jobs[0].chain(vez.Message(queue, "late"))
 
 
 def test_batch_is_only_open_during_its_block(broker, client, queue):
@@ -228,7 +228,7 @@ def test_run_without_consume_warns(python):
 def test_messages_of_a_job_inherit_its_lane():
     def handler(job):
         for lane in (None, "", "other"):
-            job.then(vez.Message("q", "x", lane=lane))
+            job.chain(vez.Message("q", "x", lane=lane))
 
     published = testing.run(handler, vez.Message("q", "x", lane="own")).published
     assert [each.lane for each in published] == ["own", "", "other"]
@@ -237,7 +237,7 @@ def test_messages_of_a_job_inherit_its_lane():
 @pytest.mark.parametrize("step", [vez.Message("missing", "x"), vez.Message("too-large", bytes(70_000))])
 def test_job_whose_messages_are_rejected_is_not_repeated(broker, client, step):
     published = client.publish(broker.create_queue(max_attempts=20), "x", type="charge", keep=60)
-    client.consume(published.queue, lambda job: job.then(step))
+    client.consume(published.queue, lambda job: job.chain(step))
     status = client.lookup(published, wait=30)
     assert (status.state, status.attempts) == ("DEAD", 1)
     assert status.error.startswith("[charge] cannot publish")
@@ -245,7 +245,7 @@ def test_job_whose_messages_are_rejected_is_not_repeated(broker, client, step):
 
 def test_cancellation_needs_no_extension_and_is_logged_once(broker, client, caplog, monkeypatch):
     def handler(job):
-        job.then(vez.Message(job.queue, "next"))
+        job.chain(vez.Message(job.queue, "next"))
         client.cancel(published)
         job.stop.wait()
 

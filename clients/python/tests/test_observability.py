@@ -123,7 +123,7 @@ def test_headers_reach_every_kind_of_message(broker, queue):
         with client.batch(message) as batch:
             batch.publish(message)
         client.publish(first, "")
-        client.consume(first, lambda job: job.then(message))
+        client.consume(first, lambda job: job.chain(message))
         assert [broker.take(queue)[1] for _ in range(6)] == [expected] * 6
         row = client.outbox_row(message)
     assert service_pb2.NewMessage.FromString(row.pop("options")) == service_pb2.NewMessage(headers=expected)
@@ -181,7 +181,7 @@ def test_one_trace_leads_from_a_request_through_a_chain(python):
             async with vez.AsyncClient() as other:
                 await other.declare_queue(queue + "2")
                 other.consume(queue + "2", fail)
-                client.consume(queue, lambda job: job.then(vez.Message(queue + "2", "", type="second")))
+                client.consume(queue, lambda job: job.chain(vez.Message(queue + "2", "", type="second")))
                 while len(exporter.get_finished_spans()) < 4:
                     await asyncio.sleep(0.02)
 

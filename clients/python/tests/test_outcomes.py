@@ -179,7 +179,7 @@ def test_job_starts_with_the_context_of_consume_and_the_hook_gets_its_own(broker
         (lambda job: throw(vez.Pause(600)), 1, "dead", ["ERROR"], "600"),
         (lambda job: throw(vez.Snooze(600)), 1, "postponed", [], "600"),
         (lambda job: job.json(), 1, "postponed", ["WARNING"], "cannot decode the payload"),
-        (lambda job: job.then(vez.Message("missing", "")), 2, "dead", ["ERROR"], "missing"),
+        (lambda job: job.chain(vez.Message("missing", "")), 2, "dead", ["ERROR"], "missing"),
     ],
 )
 def test_reports_the_decision_of_the_broker(broker, worker, outcomes, caplog, handler, attempts, kind, levels, text):

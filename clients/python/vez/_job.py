@@ -179,7 +179,7 @@ class Job:
         except (ValueError, RecursionError) as error:
             raise Decline(f"cannot decode the payload as JSON: {error}") from None
 
-    def then(self, message: Message, *, outside_batch: bool = False) -> None:
+    def chain(self, message: Message, *, outside_batch: bool = False) -> None:
         """Publishes a message with the ack: exactly once if the job succeeds, and otherwise not at all.
 
         The message gets the job's tenant and by default its lane, and takes no idempotency key. If the job is a member
@@ -192,7 +192,7 @@ class Job:
         self._effects.add(queue, self.tenant, encoded, None if is_outside else self._effects.batch)
 
     def batch(self, follow_up: Message, *, timeout: float | timedelta = BATCH_TIMEOUT) -> JobBatch:
-        """Like ``Client.batch``, but the ack publishes the follow-up and its members, as it does for `then`."""
+        """Like ``Client.batch``, but the ack publishes the follow-up and its members, as it does for `chain`."""
         queue, encoded = self._effects.encode(follow_up)
         _message.make_follow_up(encoded, follow_up, timeout)
         self._effects.add(queue, self.tenant, encoded, self._effects.batch)

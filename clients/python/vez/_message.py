@@ -187,7 +187,7 @@ class Message:
         return outbox_row(*encode(self))
 
     def _check_keys(self, on_conflict: OnConflict) -> None:
-        """The broker checks this too, but for ``job.then`` only after the work is done, and never in a unit test."""
+        """The broker checks this too, but for ``job.chain`` only after the work is done, and never in a unit test."""
         fields = self._fields
         if fields.get("max_delay_ms") and on_conflict != "replace":
             raise ValueError("max_delay is only allowed with on_conflict='replace'")

@@ -24,7 +24,7 @@ def import_contacts(context, tenant, upload_id):
         chunk = Contact.objects.bulk_create(contacts[start : start + CHUNK], ignore_conflicts=True)
         job.set_progress({"done": start + len(chunk), "total": len(contacts)})
 
-    job.then(send_summary.message(tenant, upload.reply_to, len(contacts)))
+    job.chain(send_summary.message(tenant, upload.reply_to, len(contacts)))
 
 
 @task(queue_name="imports")

@@ -75,7 +75,7 @@ func TestOneTraceLeadsFromARequestThroughAJobToTheNext(t *testing.T) {
 	equal(t, err, nil)
 	equal(t, client.Consume(ctx, "traced", 1, vez.Route(
 		order.Handler(func(_ context.Context, job *vez.Job, _ int) error {
-			return job.Then(vez.NewMessage("traced", nil, vez.Type("invented")))
+			return job.Chain(vez.NewMessage("traced", nil, vez.Type("invented")))
 		}),
 		vez.HandlerFunc(func(context.Context, *vez.Job) error { stop(); panic("broken") }),
 	)), nil)
@@ -118,7 +118,7 @@ func TestSentryGetsEachErrorWithOnlyTheScopeOfItsJob(t *testing.T) {
 		hub.AddBreadcrumb(&sentry.Breadcrumb{Message: job.Tenant}, nil)
 		if job.Tenant == "acme" {
 			hub.Scope().SetUser(sentry.User{ID: "ann"})
-			return job.Then(vez.NewMessage("missing", nil))
+			return job.Chain(vez.NewMessage("missing", nil))
 		} else if job.Tenant == "nadir" {
 			return vez.RetryAfter(time.Hour)
 		} else if job.IsLastAttempt {

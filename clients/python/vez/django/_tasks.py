@@ -35,7 +35,7 @@ class Task(tasks.Task):
         return replace(task, options={**self.options, **options}) if options else task
 
     def message(self, /, *args: Any, **kwargs: Any) -> Message:
-        """Returns the message for a call of this task, for a batch, ``job.then`` or ``publish_all``."""
+        """Returns the message for a call of this task, for a batch, ``job.chain`` or ``publish_all``."""
         return cast(Message, self.get_backend().message(self, args, kwargs))
 
     def result_id(self, published: Published) -> str:

@@ -31,7 +31,7 @@ public record HandlerResult(Job job, @Nullable Throwable failure) {
   }
 
   /**
-   * Returns the messages of {@link Job#then} and {@link Job#batch} for a queue, with the lane that
+   * Returns the messages of {@link Job#chain} and {@link Job#batch} for a queue, with the lane that
    * they inherit; none after a failure.
    */
   public List<Message> published(String queue) {

@@ -95,7 +95,7 @@ public final class Instrumentation {
 
   /**
    * Returns a copy that runs a check on the calling thread before it sends messages or opens a
-   * batch, but not for {@link Job#then}. Frameworks use it to detect an open transaction.
+   * batch, but not for {@link Job#chain}. Frameworks use it to detect an open transaction.
    */
   public Instrumentation withPublishCheck(Runnable check) {
     return new Instrumentation(

@@ -185,12 +185,12 @@ public final class Job {
    * @throws IllegalArgumentException if the message has another tenant or an idempotency key
    * @throws IllegalStateException if the job already has 1,024 messages, or its handler has ended
    */
-  public void then(Message next) {
+  public void chain(Message next) {
     output.add(List.of(added(next, ownBatch())));
   }
 
-  /** Like {@link #then}, but the job's batch does not wait for the message. */
-  public void thenOutsideBatch(Message next) {
+  /** Like {@link #chain}, but the job's batch does not wait for the message. */
+  public void chainOutsideBatch(Message next) {
     output.add(List.of(added(next, null)));
   }
 
@@ -201,7 +201,7 @@ public final class Job {
 
   /**
    * Like {@link VezClient#batch(Message, Duration, Batch.Members)}, but the ack publishes the
-   * follow-up and its members, as it does for {@link #then}. If {@code members} throws an
+   * follow-up and its members, as it does for {@link #chain}. If {@code members} throws an
    * exception, the job publishes none of them.
    */
   public <E extends Exception> void batch(

@@ -39,7 +39,7 @@ final class HandlerTesterTest {
         JobHandler.returning(
             job -> {
               job.setProgress(job.progress(Integer.class).orElseThrow() + 1);
-              job.then(Message.of("mails", "receipt"));
+              job.chain(Message.of("mails", "receipt"));
               job.batch(Message.of("mails", "done"), batch -> batch.publish(Message.of("rows", 1)));
               return CompletableFuture.completedFuture((int) job.counts().orElseThrow().failed());
             });
@@ -55,7 +55,7 @@ final class HandlerTesterTest {
     assertThat(outcome.published("mails"))
         .containsExactly(Message.of("mails", "receipt"), Message.of("mails", "done"));
     assertThat(outcome.published("rows")).containsExactly(Message.of("rows", 1));
-    assertThatThrownBy(() -> outcome.job().then(Message.of("mails", "late")))
+    assertThatThrownBy(() -> outcome.job().chain(Message.of("mails", "late")))
         .hasMessageContaining("handler has ended");
   }
 
@@ -65,7 +65,7 @@ final class HandlerTesterTest {
 
     HandlerResult outcome =
         tester.run(
-            job -> List.of(next, next.lane(""), next.lane("own")).forEach(job::then),
+            job -> List.of(next, next.lane(""), next.lane("own")).forEach(job::chain),
             next.lane("import"));
 
     assertThat(outcome.published("q"))
@@ -118,21 +118,21 @@ final class HandlerTesterTest {
     Map<String, JobHandler> mistakes =
         Map.of(
             "tenant must be",
-            job -> job.then(next.tenant("other")),
+            job -> job.chain(next.tenant("other")),
             "idempotencyKey is not allowed",
-            job -> job.then(next.idempotencyKey("k")),
+            job -> job.chain(next.idempotencyKey("k")),
             "uniqueKey is required",
-            job -> job.then(next.every(Duration.ofHours(1))),
+            job -> job.chain(next.every(Duration.ofHours(1))),
             "every must be at least 1 second",
-            job -> job.then(next.every(Duration.ofMillis(60))),
+            job -> job.chain(next.every(Duration.ofMillis(60))),
             "onConflict requires a uniqueKey",
             job -> job.batch(next.onConflict(OnConflict.SKIP), _ -> {}),
             "a batch cannot",
             job -> job.batch(next.uniqueKey("k").onConflict(OnConflict.REPLACE), _ -> {}),
             "maxDelay requires",
-            job -> job.then(next.uniqueKey("k").maxDelay(Duration.ofHours(1))),
+            job -> job.chain(next.uniqueKey("k").maxDelay(Duration.ofHours(1))),
             "at most 1024 messages",
-            job -> Stream.generate(() -> next).limit(1_025).forEach(each -> job.then(each)));
+            job -> Stream.generate(() -> next).limit(1_025).forEach(each -> job.chain(each)));
 
     mistakes.forEach(
         (text, handler) -> {

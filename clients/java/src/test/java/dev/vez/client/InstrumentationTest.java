@@ -154,7 +154,7 @@ final class InstrumentationTest {
     Message message = Message.of("q", "").header("a", "own");
     start(
         Instrumentation.DEFAULT.withHeaders(() -> Map.of("a", "client", "b", "client")),
-        job -> job.then(message));
+        job -> job.chain(message));
     client.batch(message, batch -> batch.publish(message));
     client.publish(message.uniqueKey("hourly").every(Duration.ofHours(1)));
     broker.deliver("a");
@@ -186,7 +186,7 @@ final class InstrumentationTest {
     JobHandler typed =
         new JobRouter(
             Payloads.jobType(Order.class),
-            job -> job.then(Message.of("orders", "").type("invented")));
+            job -> job.chain(Message.of("orders", "").type("invented")));
     start(
         Instrumentation.DEFAULT.withOpenTelemetry(sdk),
         JobHandler.route(typed, InstrumentationTest::fail));
@@ -342,7 +342,7 @@ final class InstrumentationTest {
             Sentry.setUser(user);
             throw new RetryAfter(Duration.ofSeconds(1));
           }
-          job.then(Message.of("missing", ""));
+          job.chain(Message.of("missing", ""));
         };
     List<SentryEvent> events =
         withSentry(

@@ -101,7 +101,7 @@ final class JobTypeTest {
   }
 
   private HandlerResult chain(Message... messages) {
-    return tester.run(job -> List.of(messages).forEach(job::then), UNTYPED);
+    return tester.run(job -> List.of(messages).forEach(job::chain), UNTYPED);
   }
 
   @Test

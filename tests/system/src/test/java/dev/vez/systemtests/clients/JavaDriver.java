@@ -457,7 +457,7 @@ final class JavaDriver {
               .header("takes_ms", "300")
               .uniqueKey(headers.getOrDefault("then_key", ""));
       String lane = headers.get("then_lane");
-      job.then(lane == null ? next : next.lane(lane.equals("none") ? "" : lane));
+      job.chain(lane == null ? next : next.lane(lane.equals("none") ? "" : lane));
     }
     if (headers.containsKey("fan_out")) {
       job.batch(

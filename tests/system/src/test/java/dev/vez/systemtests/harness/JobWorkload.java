@@ -288,7 +288,7 @@ public final class JobWorkload implements AutoCloseable {
           (task.kind() == Kind.STEP && next.index() < STEPS)
               || (task.kind() == Kind.MEMBER && next.index() == MEMBERS);
       if (hasNext) {
-        job.then(message(jobs, next).header(JobTap.PARENT_HEADER, Long.toString(run)));
+        job.chain(message(jobs, next).header(JobTap.PARENT_HEADER, Long.toString(run)));
       }
       if (ThreadLocalRandom.current().nextInt(10) == 0) {
         throw new RetryAfter(Duration.ofMillis(20));

@@ -187,7 +187,7 @@ final class GroupRoutingIT {
                 Message.of("alerts", ""), batch -> batch.publish(Message.of("bills", ""))));
     assertRejected("QUEUE_NOT_FOUND", () -> client.publish(Message.of("bill-none", "")));
     client.publish(Message.of("bills", ""));
-    try (var _ = client.consume("bills", 1, job -> job.then(Message.of("mail", "")))) {
+    try (var _ = client.consume("bills", 1, job -> job.chain(Message.of("mail", "")))) {
       assertThat(api.receive("bills.dlq").toString())
           .contains("belongs to group", "(vez group create, vez group add)");
     }
