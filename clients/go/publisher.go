@@ -95,6 +95,12 @@ func (r *Result) mayRepeat(err *Error) bool {
 	return err.Retryable()
 }
 
+// mayFollow returns whether a request can have the message after another one. It has one retry key and ascending positions,
+// but batches of jobs that shared a key can resume in any order.
+func (r *Result) mayFollow(previous *Result) bool {
+	return r.first == previous.first && (r.first == nil || r.position > previous.position)
+}
+
 // outcome is the answer to one attempt.
 type outcome struct {
 	published Published
@@ -341,8 +347,7 @@ func (s *queueSender) nextBatch() (batch []*Result) {
 		if next := s.messages[0]; next.message != nil && next.backlog != nil && now.Before(next.backlog.retryAt) {
 			held = append(held, next)
 		} else if next.message != nil {
-			// A request has only one retry key.
-			if size += next.size; len(batch) > 0 && (size > s.bytesMax || next.first != batch[0].first) {
+			if size += next.size; len(batch) > 0 && (size > s.bytesMax || !next.mayFollow(batch[len(batch)-1])) {
 				break
 			}
 			batch = append(batch, next)

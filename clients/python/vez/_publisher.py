@@ -130,6 +130,10 @@ class _Outgoing:
         if earlier and earlier._sent_in and earlier._sent_in[0].ends_at > needed_until:
             self.first, self.position = earlier._sent_in
 
+    def may_follow(self, previous: _Outgoing) -> bool:
+        """A request has one retry key and ascending positions. Batches that shared a key can resume in any order."""
+        return self.first is previous.first and (self.first is None or self.position > previous.position)
+
     def published(self, queue: str, result: service_pb2.PublishResult) -> Published:
         return Published(result.message_id, _STATUSES[result.status], queue, self.message.tenant, result.unique_key)
 
@@ -355,7 +359,7 @@ class _QueueSender:
         with self._publisher.lock:
             for each in islice(self.messages, _BATCH_MESSAGES):
                 size += each.size
-                if batch and (size > bytes_max or each.first is not batch[0].first):  # A request has one retry key.
+                if batch and (size > bytes_max or not each.may_follow(batch[-1])):
                     break
                 each.is_in_flight = True
                 batch.append(each)
