@@ -397,7 +397,7 @@ export interface Job<T = unknown> {
    * The message gets the job's tenant, and by default its lane. If the job is a member of a batch, the message joins that
    * batch, unless it is a schedule or `outsideBatch` is set. A job can publish 1,024 messages. If the broker permanently
    * rejects one, for example for a key conflict, the job becomes a dead letter. A cancelled job publishes nothing.
-   * Throws if the handler has ended, or if the message has an `idempotencyKey`.
+   * Throws `Permanent` for message 1,025, another tenant or an `idempotencyKey`, and an Error if the handler has ended.
    */
   chain(message: Message, options?: { outsideBatch?: boolean }): void;
 
@@ -702,15 +702,16 @@ export class Client {
   /**
    * Returns the state of the newest message with this unique key and tenant. Waits up to `waitMs` for the job to end, and
    * then returns its state, whatever it is. The outcome is only known if the message has `keepMs`.
+   * Rejects at once if `signal` aborts, with its reason, or if the client is closed.
    */
   lookup<Result = unknown, Progress = unknown>(
     handle: Handle,
-    options?: { waitMs?: number },
+    options?: { waitMs?: number; signal?: AbortSignal },
   ): Promise<Status<Result, Progress>>;
   lookup<Result = unknown, Progress = unknown>(
     queue: string,
     uniqueKey: string,
-    options?: { tenant?: string; waitMs?: number },
+    options?: { tenant?: string; waitMs?: number; signal?: AbortSignal },
   ): Promise<Status<Result, Progress>>;
 
   /**
@@ -795,7 +796,7 @@ export class Client {
 
   /**
    * Stops all consumers as `Consumer.stop` does, waits for the results of all published messages, and closes the
-   * connections. Calling it again is harmless.
+   * connections. Pending lookups and other queries reject instead of delaying it. Calling it again is harmless.
    */
   close(): Promise<void>;
 }

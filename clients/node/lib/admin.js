@@ -1,7 +1,7 @@
 // The calls of the service VezAdmin.
 'use strict';
 
-const { OUTCOME_UNKNOWN, VezError, isTransient } = require('./errors.js');
+const { OUTCOME_UNKNOWN, VezError } = require('./errors.js');
 const { root } = require('./protocol.js');
 const validate = require('./validate.js');
 
@@ -50,9 +50,11 @@ const requestOf = (path, type, given) => {
 const call = async (publisher, method, given = {}, ...rest) => {
   validate.noMore('an admin call, which takes one request', rest);
   const request = requestOf('request', method.resolve().resolvedRequestType, given);
-  const shouldRepeat = method.options?.idempotency_level === 'NO_SIDE_EFFECTS' ? isTransient : wasNotExecuted;
-  return publisher.call(`VezAdmin/${method.name}`, request, shouldRepeat).catch((error) => {
-    const isUnknown = error.isRetryable && !shouldRepeat(error);
+  if (method.options?.idempotency_level === 'NO_SIDE_EFFECTS') {
+    return publisher.query(`VezAdmin/${method.name}`, request);
+  }
+  return publisher.call(`VezAdmin/${method.name}`, request, wasNotExecuted).catch((error) => {
+    const isUnknown = error.isRetryable && !wasNotExecuted(error);
     throw isUnknown ? new VezError(error.code, `outcome unknown: ${error.message}`, OUTCOME_UNKNOWN) : error;
   });
 };

@@ -261,12 +261,15 @@ class Client {
   }
 
   async lookup(...args) {
-    const request = targetOf('lookup', args, { waitMs: 0 });
+    const request = targetOf('lookup', args, { waitMs: 0, signal: undefined });
+    if (request.signal !== undefined && typeof request.signal?.throwIfAborted !== 'function') {
+      validate.fail('signal', 'an AbortSignal', request.signal);
+    }
     let leftMs = validate.number('waitMs', request.waitMs, 0, validate.DURATION_MS_MAX);
     for (const deadline = performance.now() + leftMs; ;) {
       const waitMs = Math.min(Math.ceil(leftMs), WAIT_MS_MAX);
       const status = statusOf(
-        await this.#publisher.call('VezService/Lookup', { ...request, waitMs }, isTransient, waitMs),
+        await this.#publisher.query('VezService/Lookup', { ...request, waitMs }, waitMs, request.signal),
       );
       leftMs = deadline - performance.now();
       if (FINAL.includes(status.state) || leftMs <= 0) {

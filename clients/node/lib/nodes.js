@@ -93,9 +93,9 @@ class Nodes {
 
   /**
    * Makes a unary call of a method such as `VezService/Cancel`, and repeats it after errors for which `shouldRepeat`
-   * holds. Throws a VezError if no node has executed it in time.
+   * holds. Throws a VezError if no node has executed it in time, and the reason of the optional signal if it aborts.
    */
-  async call(method, fields, timeoutMs, shouldRepeat) {
+  async call(method, fields, timeoutMs, shouldRepeat, signal = undefined) {
     const [service, name] = method.split('/');
     const { resolvedRequestType: request, resolvedResponseType: response } = root
       .lookupService(service)
@@ -104,8 +104,10 @@ class Nodes {
     const backoff = new Backoff();
     for (;;) {
       const node = this.#nodes[0];
+      let call;
+      const cancel = () => call.cancel();
       const answer = await new Promise((resolve) => {
-        node.client().makeUnaryRequest(
+        call = node.client().makeUnaryRequest(
           `/vez.v1.${method}`,
           (value) => request.encode(value).finish(),
           (bytes) => response.toObject(response.decode(bytes), { longs: Number, enums: String, defaults: true }),
@@ -114,7 +116,10 @@ class Nodes {
           { deadline },
           (error, value) => resolve(error ? ofStatus(error) : value),
         );
+        signal?.addEventListener('abort', cancel);
       });
+      signal?.removeEventListener('abort', cancel);
+      signal?.throwIfAborted();
       if (!(answer instanceof VezError)) {
         return answer;
       }
@@ -128,7 +133,8 @@ class Nodes {
       if (Date.now() + delay > deadline) {
         throw new VezError('DEADLINE_EXCEEDED', `${name} did not succeed within ${timeoutMs} ms: ${answer.message}`);
       }
-      await sleep(delay);
+      await sleep(delay, undefined, { signal }).catch(() => {}); // Its error only wraps the reason.
+      signal?.throwIfAborted();
     }
   }
 

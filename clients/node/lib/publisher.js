@@ -4,7 +4,7 @@
 const { randomUUID } = require('node:crypto');
 const { setTimeout: sleep } = require('node:timers/promises');
 const { Backoff } = require('./backoff.js');
-const { OUTCOME_UNKNOWN, VezError, invalidResponse, ofFailure } = require('./errors.js');
+const { OUTCOME_UNKNOWN, VezError, invalidResponse, isTransient, ofFailure } = require('./errors.js');
 const { root } = require('./protocol.js');
 const { FATAL_CODES, SAFE_REQUEST_BYTES, takeBatch } = require('./stream.js');
 
@@ -41,6 +41,8 @@ const tooLarge = (bytes, bytesMax) =>
     `The message must be at most ${bytesMax} bytes including headers, but is ${bytes} (server.max_message_bytes)`,
     'INVALID_ARGUMENT',
   );
+
+const closed = () => new Error('The client is closed');
 
 const unknown = (why) =>
   new VezError('UNAVAILABLE', `outcome unknown; the request may have been executed: ${why}`, OUTCOME_UNKNOWN);
@@ -347,6 +349,7 @@ class Publisher {
   #warn;
   #senders = new Map();
   #pending = new Set();
+  #queries = new Set(); // Their AbortControllers.
   #isClosed = false;
   #nextStallWarningAt = 0;
 
@@ -375,13 +378,31 @@ class Publisher {
     });
   }
 
-  call(method, request, shouldRepeat, waitMs = 0) {
-    return this.#track(() => this.#nodes.call(method, request, this.#timeoutMs + waitMs, shouldRepeat));
+  call(method, request, shouldRepeat) {
+    return this.#track(() => this.#nodes.call(method, request, this.#timeoutMs, shouldRepeat));
+  }
+
+  /** Makes a call that changes nothing, so `close` aborts it instead of waiting. The broker may wait for `waitMs`. */
+  async query(method, request, waitMs = 0, signal = undefined) {
+    signal?.throwIfAborted();
+    if (this.#isClosed) {
+      throw closed();
+    }
+    const controller = new AbortController();
+    const abort = () => controller.abort(signal.reason);
+    signal?.addEventListener('abort', abort);
+    this.#queries.add(controller);
+    try {
+      return await this.#nodes.call(method, request, this.#timeoutMs + waitMs, isTransient, controller.signal);
+    } finally {
+      this.#queries.delete(controller);
+      signal?.removeEventListener('abort', abort);
+    }
   }
 
   async #track(start) {
     if (this.#isClosed) {
-      throw new Error('The client is closed');
+      throw closed();
     }
     const call = start();
     if (this.#pending.add(call).size === 1) {
@@ -412,6 +433,7 @@ class Publisher {
 
   async close() {
     this.#isClosed = true;
+    this.#queries.forEach((each) => each.abort(closed()));
     await Promise.allSettled(this.#pending);
     this.#senders.forEach((sender) => sender.close());
   }

@@ -111,6 +111,10 @@ describe('the installed package', () => {
         job.chain(new Message('next', job.counts?.failed));
         return (await Promise.resolve(job)).json().toFixed();
       });
+      async function passOn(job: Job) {
+        return job;
+      }
+      client.lookup('q', 'k', { waitMs: 1_000, signal: AbortSignal.timeout(500) });
       client
         .batch(new Message('q', 'x'), (batch) => batch.publish('q', 'x'), { timeoutMs: 1_000 })
         .then((followUp) => client.lookup<number>(followUp))

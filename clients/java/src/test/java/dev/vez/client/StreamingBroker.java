@@ -12,6 +12,8 @@ import dev.vez.protos.vez.v1.Done;
 import dev.vez.protos.vez.v1.Failure;
 import dev.vez.protos.vez.v1.FindGroupsRequest;
 import dev.vez.protos.vez.v1.FindGroupsResponse;
+import dev.vez.protos.vez.v1.LookupRequest;
+import dev.vez.protos.vez.v1.LookupResponse;
 import dev.vez.protos.vez.v1.Message;
 import dev.vez.protos.vez.v1.Nack;
 import dev.vez.protos.vez.v1.NackResult;
@@ -78,6 +80,10 @@ final class StreamingBroker extends VezServiceGrpc.VezServiceImplBase implements
   final BlockingQueue<PublishRequest> batches = new LinkedBlockingQueue<>();
 
   final List<CloseBatchRequest> closed = new CopyOnWriteArrayList<>();
+
+  /** Lookups are never answered. */
+  final BlockingQueue<LookupRequest> lookups = new LinkedBlockingQueue<>();
+
   final AtomicInteger publishStreams = new AtomicInteger();
 
   /** Returns the answer to a batch; null to leave it unanswered. */
@@ -295,6 +301,11 @@ final class StreamingBroker extends VezServiceGrpc.VezServiceImplBase implements
     closed.add(request);
     response.onNext(CloseBatchResponse.getDefaultInstance());
     response.onCompleted();
+  }
+
+  @Override
+  public void lookup(LookupRequest request, StreamObserver<LookupResponse> response) {
+    lookups.add(request);
   }
 
   // Subscribe

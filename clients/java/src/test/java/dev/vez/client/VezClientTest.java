@@ -32,6 +32,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Queue;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterEach;
@@ -72,6 +73,24 @@ final class VezClientTest {
     client.close();
     server.shutdownNow();
     warnings.close();
+  }
+
+  @Test
+  void shouldEndAWaitingLookupWhenItIsClosed() throws InterruptedException {
+    try (StreamingBroker silent = new StreamingBroker()) {
+      VezClient closing = silent.client();
+      var waiting =
+          CompletableFuture.supplyAsync(
+              () -> closing.lookup("q", "", "k", Duration.ofHours(1)), Thread::startVirtualThread);
+      assertThat(silent.lookups.take().getWaitMs()).isPositive();
+
+      closing.close();
+
+      assertThat(waiting)
+          .failsWithin(Duration.ofSeconds(10))
+          .withThrowableThat()
+          .withCauseInstanceOf(VezException.class);
+    }
   }
 
   @Test
