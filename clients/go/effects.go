@@ -12,7 +12,7 @@ import (
 
 // Limits of the broker.
 const (
-	thenMessagesMax  = 1_024
+	ackMessagesMax   = 1_024
 	progressBytesMax = 1_024
 	resultBytesMax   = 65_536
 )
@@ -71,8 +71,8 @@ func WithResult[T, R any](handler func(ctx context.Context, job *Job, payload T)
 // The message gets the job's tenant and, by default, its lane. It takes no idempotency key. If the job is a member of a batch,
 // the message joins that batch, unless it is a schedule. A job can publish 1,024 messages.
 //
-// If Then returns an error, the attempt fails, even if the handler returns nil. If the broker rejects a message, for example because
-// its unique key is held, the job becomes a dead letter. A cancelled job publishes nothing.
+// One more, or an invalid one, is a [Permanent] error, which fails the job even if the handler returns nil. If the broker rejects a
+// message, for example because its unique key is held, the job also becomes a dead letter. A cancelled job publishes nothing.
 func (j *Job) Chain(next Message) error {
 	message, err := j.encode(next, Message.encodeOrdinary)
 	if message.GetRepeat() != nil {
@@ -128,17 +128,19 @@ func (j *Job) add(queue string, message *proto.NewMessage, batch *proto.BatchRef
 	own.mutex.Lock()
 	defer own.mutex.Unlock()
 	switch {
-	case err != nil:
 	case own.hasEnded:
-		err = invalid("the message was not published because the handler has ended")
+		return invalid("the message was not published because the handler has ended")
+	case err != nil:
 	case message.IdempotencyKey != "":
 		err = invalid("IdempotencyKey is not allowed because the ack publishes the message exactly once")
-	case own.count >= thenMessagesMax:
-		err = invalid("a job can publish at most %d messages. Publish the rest from a follow-on job", thenMessagesMax)
+	case own.count >= ackMessagesMax:
+		err = invalid("a job can publish at most %d messages. Split the work into pages: let each job publish one page, "+
+			"and chain the job for the next page", ackMessagesMax)
 	default:
 		err = within(j.Tenant, message, batch)
 	}
 	if err != nil {
+		err = Permanent(err) // A retry would only repeat the work, and then the mistake.
 		own.err = firstError(own.err, err)
 		return err
 	}
@@ -236,7 +238,7 @@ func (e *effects) failure() error {
 	if e.err == nil {
 		return nil
 	}
-	return fmt.Errorf("cannot publish the job's messages: %v", e.err)
+	return fmt.Errorf("cannot publish the job's messages: %w", e.err)
 }
 
 func (e *effects) lastProgress() string {

@@ -83,8 +83,9 @@ func (e *execution) finish(ended result) {
 	e.signal.end()
 	ack, err := e.effects.end()
 	if err != nil && ended.err == nil {
-		err = e.effects.failure()
-		ended = result{err: err, text: shortened(err.Error(), errorBytes), used: ended.used}
+		used := ended.used
+		ended = resultOf(e.effects.failure())
+		ended.used = used
 	}
 	if verdict := ended.verdict; verdict != nil {
 		if err := verdict.check(); err != nil {

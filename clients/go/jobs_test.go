@@ -3,6 +3,7 @@ package vez_test
 import (
 	"context"
 	"errors"
+	"net/http"
 	"strings"
 	"testing"
 	"time"
@@ -39,10 +40,19 @@ func TestInvalidOptionsOfJobsNameTheirField(t *testing.T) {
 
 func TestIgnoredErrorFailsTheJob(t *testing.T) {
 	queue, other := newQueue(t), newQueue(t)
+	must(t, broker.Client.DeclareQueue(background, queue, vez.Settings{MaxAttempts: vez.Int(2)}))
 	mistakes := map[string]func(*vez.Job){
 		"Tenant":         func(job *vez.Job) { job.Chain(vez.NewMessage(other, "x", vez.Tenant("other"))) },
 		"IdempotencyKey": func(job *vez.Job) { job.Chain(vez.NewMessage(other, "x", vez.IdempotencyKey("k"))) },
 		"payload":        func(job *vez.Job) { job.Chain(vez.NewMessage(other, make(chan int))) },
+		"next page": func(job *vez.Job) {
+			job.Batch(vez.NewMessage(other, "x"), func(batch *vez.Batch) error {
+				for range 1_023 {
+					batch.Publish(vez.NewMessage(other, "x"))
+				}
+				return nil
+			})
+		},
 		"panicked": func(job *vez.Job) {
 			defer func() { recover() }()
 			job.Batch(vez.NewMessage(other, "x"), func(*vez.Batch) error { panic("a defect") })
@@ -58,13 +68,17 @@ func TestIgnoredErrorFailsTheJob(t *testing.T) {
 	}
 	consume(t, broker.Client, queue, 1, handler)
 	for name := range mistakes {
-		if outcome := veztest.Run(t, handler, vez.NewMessage("q", "x", vez.UniqueKey(name))); outcome.Verdict != vez.KindRetry || outcome.Published != nil {
-			t.Errorf("Expected a failure, but got %+v", outcome)
+		verdict, attempts := vez.KindPermanent, 1
+		if name == "panicked" || name == "incomplete" { // The application's own failures may be temporary.
+			verdict, attempts = vez.KindRetry, 2
+		}
+		if outcome := veztest.Run(t, handler, vez.NewMessage("q", "x", vez.UniqueKey(name))); outcome.Verdict != verdict || outcome.Published != nil {
+			t.Errorf("Expected %s, but got %+v", verdict, outcome)
 		}
 		_, err := broker.Client.Publish(background, vez.NewMessage(queue, "x", vez.UniqueKey(name), vez.Keep(time.Hour)))
 		must(t, err)
 		status, err := broker.Client.Lookup(background, vez.Key{Queue: queue, UniqueKey: name}, patience)
-		if must(t, err); status.State != vez.StateDead || !strings.Contains(status.Error, name) {
+		if must(t, err); status.State != vez.StateDead || status.Attempts != attempts || !strings.Contains(status.Error, name) {
 			t.Errorf("Expected a dead letter because of %s, but got %+v", name, status)
 		}
 	}
@@ -81,6 +95,16 @@ func TestInvalidProgressIsLoggedOnce(t *testing.T) {
 	}))
 	if warnings(id, "progress of message") != 1 || warnings(id, "must be at most 1024 bytes") != 1 {
 		t.Errorf("Expected one warning. The log:\n%s", logged.String())
+	}
+}
+
+func TestDrainIgnoresAMockedHTTPTransport(t *testing.T) {
+	queue, original := newQueue(t), http.DefaultTransport
+	publish(t, broker.Client, queue, "x")
+	http.DefaultTransport = http.NewFileTransport(http.Dir(t.TempDir()))
+	defer func() { http.DefaultTransport = original }()
+	if jobs := broker.Drain(t, queue, vez.HandlerFunc(func(context.Context, *vez.Job) error { return nil })); jobs != 1 {
+		t.Errorf("Got %d jobs", jobs)
 	}
 }
 

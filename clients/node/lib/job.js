@@ -36,6 +36,15 @@ const fromJson = (bytes) => {
   }
 };
 
+/** Checks the arguments of `job.chain` or `job.batch`. A retry would only repeat the work, and then the mistake. */
+const checked = (check) => {
+  try {
+    return check();
+  } catch (mistake) {
+    throw new Permanent(mistake);
+  }
+};
+
 /** What a handler reports to the broker: its progress, and the messages to publish with its ack. */
 class Effects {
   publish = []; // vez.v1.PublishRequest
@@ -58,7 +67,10 @@ class Effects {
       throw new Error('The message was not published because the handler has ended. Is an await missing?');
     }
     if (++this.#count > MESSAGES_MAX) {
-      throw new RangeError(`A job can publish at most ${MESSAGES_MAX} messages. Publish the rest from a follow-on job`);
+      throw new Permanent(
+        `A job can publish at most ${MESSAGES_MAX} messages. Split the work into pages: let each job publish one ` +
+          'page, and chain the job for the next page',
+      );
     }
     addHeaders(message, this.#headers);
     inject(message);
@@ -101,10 +113,9 @@ const STATE = Symbol('state');
  * keep its finished job alive until the next full collection. That costs a third of the throughput of empty jobs.
  */
 class JobState {
-  constructor(controller, effects, next) {
+  constructor(controller, effects) {
     this.controller = controller;
     this.effects = effects;
-    this.next = next;
   }
 }
 
@@ -138,7 +149,7 @@ const ACCESSORS = {
 
 /** What a handler receives. The constructor adds every field, because `Object.assign` would make V8 use a hash table. */
 class Job {
-  constructor(delivery, limits, state, { json, batch, setProgress, checkStop }) {
+  constructor(delivery, limits, state, { json, chain, batch, setProgress, checkStop }) {
     const { id, type, tenant, headers, payload, metadata, timestamps } = delivery.message;
     this.id = id;
     this.queue = metadata.queue;
@@ -156,6 +167,7 @@ class Job {
     this.publishedAt = new Date(timestamps.publishedAt.seconds * 1_000 + timestamps.publishedAt.nanos / 1e6);
     this.used = {};
     this.json = json;
+    this.chain = chain;
     this.batch = batch;
     this.setProgress = setProgress;
     this.checkStop = checkStop;
@@ -164,10 +176,6 @@ class Job {
     Object.defineProperty(this, 'progress', ACCESSORS.progress);
     Object.defineProperty(this, 'stop', ACCESSORS.stop);
     Object.defineProperty(this, 'stopReason', ACCESSORS.stopReason);
-  }
-
-  get chain() {
-    return this[STATE].next;
   }
 
   /** With `data` undefined, a handler that was written for BullMQ could succeed without its payload. */
@@ -188,21 +196,22 @@ class Job {
 const jobOf = (delivery, controller, effects, limits) => {
   const { payload, metadata } = delivery.message;
   const tenant = delivery.message.tenant || metadata.tenant;
-  const add = (queue, message, batch) => effects.add(queue, within(tenant, message, batch));
 
-  // This is job.chain.
-  const next = (message, options = {}, ...rest) => {
-    if (typeof message === 'function') {
-      throw new TypeError('job.chain takes a message, not a callback. Consume its queue to run the step');
-    }
-    const encoded = encode(message);
-    validate.noMore('chain(message, { outsideBatch })', rest);
-    const { outsideBatch } = validate.options('the options of chain', options, { outsideBatch: false });
-    const isOutside = validate.boolean('outsideBatch', outsideBatch) || encoded.repeat;
-    add(message.queue, encoded, isOutside ? undefined : effects.batch);
+  const chain = (message, options = {}, ...rest) => {
+    const step = checked(() => {
+      if (typeof message === 'function') {
+        throw new TypeError('job.chain takes a message, not a callback. Consume its queue to run the step');
+      }
+      const encoded = encode(message);
+      validate.noMore('chain(message, { outsideBatch })', rest);
+      const { outsideBatch } = validate.options('the options of chain', options, { outsideBatch: false });
+      const isOutside = validate.boolean('outsideBatch', outsideBatch) || encoded.repeat;
+      return within(tenant, encoded, isOutside ? undefined : effects.batch);
+    });
+    effects.add(message.queue, step);
   };
 
-  const state = new JobState(controller, effects, next);
+  const state = new JobState(controller, effects);
 
   const fillBatch = async (reference, fill) => {
     const handle = { ...reference, tenant: delivery.message.tenant || undefined };
@@ -211,8 +220,9 @@ const jobOf = (delivery, controller, effects, limits) => {
       if (!isOpen) {
         throw new Error('The batch is not open. Its function must await all work that publishes members');
       }
-      const member = messageOf(...args);
-      add(member.queue, encode(member), reference);
+      const message = checked(() => messageOf(...args));
+      const member = checked(() => within(tenant, encode(message), reference));
+      effects.add(message.queue, member);
     };
     try {
       await awaitResult(fill({ ...handle, publish }));
@@ -233,12 +243,16 @@ const jobOf = (delivery, controller, effects, limits) => {
         throw new Decline('invalid payload: cannot decode the payload as JSON'); // The parser's error quotes it.
       }
     },
+    chain,
     batch(message, fill, options, ...rest) {
-      const followUp = encodeFollowUp(message, options);
-      validate.noMore('job.batch(followUp, fill, options)', rest);
-      validate.fill(fill);
+      const followUp = checked(() => {
+        const encoded = encodeFollowUp(message, options);
+        validate.noMore('job.batch(followUp, fill, options)', rest);
+        validate.fill(fill);
+        return within(tenant, encoded, effects.batch);
+      });
       const reference = { queue: message.queue, uniqueKey: followUp.uniqueKey };
-      add(message.queue, { ...followUp, opens: reference }, effects.batch);
+      effects.add(message.queue, { ...followUp, opens: reference });
       const filled = fillBatch(reference, fill).finally(() => effects.filling.delete(filled));
       effects.filling.add(filled);
       return filled;

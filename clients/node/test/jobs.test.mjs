@@ -28,22 +28,36 @@ describe('a job', () => {
     );
   });
 
-  it('fails with a text that names the mistake of its handler', async () => {
+  it('fails permanently if its next steps are invalid or too many', async () => {
+    const batchOf = (rows) => (job) => job.batch(MESSAGE, (batch) => rows.forEach((row) => batch.publish(...row)));
     for (const [handler, text] of [
       [(job) => job.chain(new Message('q', 'x', { tenant: 'other' })), /tenant must be 'acme'/],
       [(job) => job.chain(new Message('q', 'x', { idempotencyKey: 'k' })), /idempotencyKey is not allowed/],
+      [(job) => Array.from({ length: 1_025 }, () => job.chain(MESSAGE)), /at most 1024 messages/],
+      [(job) => job.chain(() => assert.fail()), /not a callback/],
+      [(job) => job.batch(MESSAGE), /second argument/],
+      [(job) => job.chain('q', 'x'), /Message is required/],
+      [(job) => job.batch(MESSAGE, () => {}, { timeoutMs: 60 }), /timeoutMs must be/],
+      [batchOf(Array(1_024).fill([MESSAGE])), /the job for the next page/],
+      [batchOf([['q', 'x', { tenant: 'other' }]]), /tenant must be 'acme'/],
+      [batchOf([['q', 'x', { delay: 1 }]]), /Unknown property 'delay'/],
+    ]) {
+      const { verdict, error, published } = await run(handler, new Message('q', 'x', { tenant: 'acme' }));
+      assert.deepEqual([verdict, published], ['permanent', []]);
+      assert.match(error.message, text);
+    }
+  });
+
+  it('fails with a text that names the mistake of its handler', async () => {
+    for (const [handler, text] of [
       [(job) => job.chain(new Message('q', 'x', { uniqueKey: 'n', everyMs: 60 })), /everyMs must be at least 1000/],
       [
         (job) => job.chain(new Message('q', 'x', { uniqueKey: 'n', repeat: { every: 1_000 } })),
         /Unknown property 'repeat'/,
       ],
       [(job) => job.chain(new Message('q', 'x', { cron: '* * * * *' })), /uniqueKey is required for a schedule/],
-      [(job) => Array.from({ length: 1_025 }, () => job.chain(MESSAGE)), /at most 1024 messages/],
-      [(job) => job.chain(() => assert.fail()), /not a callback/],
-      [(job) => job.batch(MESSAGE), /second argument/],
       [(job) => void job.batch(MESSAGE, () => sleep(1).then(() => assert.fail('not awaited'))), /not awaited/],
       [(job) => job.chain(new Message('q', 'x', { keepMs: 60 })), /keepMs must be 0, or at least 1000 milliseconds/],
-      [(job) => job.chain('q', 'x'), /Message is required/],
       [(job) => (job.result = 1), /returned by the handler/],
       [(job) => job.setProgress('x'.repeat(1_024)), /progress must be at most 1024 bytes/],
       [(job) => (job.progress = 1), /setProgress/],

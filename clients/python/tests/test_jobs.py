@@ -43,7 +43,31 @@ def test_invalid_option_names_its_field(options, field):
     [
         (lambda job: job.chain(vez.Message("q", "x", tenant="other")), "tenant must be 'acme'"),
         (lambda job: job.chain(vez.Message("q", "x", idempotency_key="k")), "idempotency_key"),
+        (lambda job: job.chain("q"), "message must be"),
+        (lambda job: job.chain(vez.Message("q", "x"), outside_batch="yes"), "outside_batch must be"),
         (lambda job: [job.chain(vez.Message("q", "x")) for _ in range(1_025)], "at most 1024 messages"),
+        (lambda job: publish_batch(job, [vez.Message("q", "x")] * 1_024), "the job for the next page"),
+        (lambda job: publish_batch(job, [vez.Message("q", "x", tenant="other")]), "tenant must be 'acme'"),
+        (lambda job: publish_batch(job, ["row"]), "message must be"),
+        (lambda job: job.batch(vez.Message("q", "x"), timeout=0), "timeout must be"),
+    ],
+)
+def test_invalid_next_step_fails_its_job_permanently(handler, text):
+    outcome = testing.run(handler, vez.Message("q", "x", tenant="acme"))
+    assert (outcome.verdict, outcome.published) == ("permanent", [])
+    assert text in str(outcome.error)
+
+
+def publish_batch(job, members):
+    with job.batch(vez.Message("q", "follow-up")) as batch:
+        for each in members:
+            batch.publish(each)
+
+
+@pytest.mark.parametrize(
+    ("handler", "text"),
+    [
+        (lambda job: publish_batch(job, (vez.Message("q", int(row)) for row in "x")), "invalid literal"),
         (lambda job: pickle.loads(pickle.dumps(job)).chain(vez.Message("q", "x")), "another process"),
         (lambda job: job.batch(vez.Message("q", "x")), "needs a 'with' block"),
         (lambda job: job.batch(vez.Message("q", "x")).publish(vez.Message("q", "x")), "inside its 'with' block"),
@@ -86,7 +110,7 @@ def test_job_does_not_publish_a_batch_whose_block_has_failed():
     assert [each.queue for each in testing.run(handler, vez.Message("q", "x")).published] == ["before"]
 
 
-def test_then_fails_after_the_handler_has_ended(broker, client, queue):
+def test_chain_fails_after_the_handler_has_ended(broker, client, queue):
     jobs = []
     client.publish(queue, "x")
     client.consume(queue, jobs.append)
@@ -317,3 +341,21 @@ def test_published_and_declared_schedules_have_jitter(client, queue):
     client.declare_schedules(queue, [vez.Message(queue, "x", unique_key="declared", every=1_800, jitter=1_800)])
     for key in ("published", "declared"):
         assert client.lookup(queue, key).jitter.total_seconds() == 1_800
+
+
+def test_concurrent_batches_wait_for_a_full_backlog(client, queue):
+    client.declare_queue(queue, per_tenant=vez.Limits(backlog=50, rate=300, burst=10))
+    seen = []
+    client.consume(queue, lambda job: seen.append(job.payload), concurrency=4)
+    together = threading.Barrier(4)
+
+    def run_import(name):
+        with client.batch(vez.Message(queue, name, tenant="acme")) as batch:
+            together.wait()
+            for row in range(150):
+                batch.publish(vez.Message(queue, f"{name} {row}"))
+
+    with ThreadPoolExecutor(4) as pool:
+        list(pool.map(run_import, "abcd"))
+    wait_until(lambda: len(seen) >= 604)
+    assert len(set(seen)) == len(seen) == 604

@@ -64,7 +64,7 @@ class HandlerResult:
         used: what the handler has reported in ``job.used``.
         result: what the handler has returned.
         progress: the last value of ``job.set_progress``.
-        published: the messages of ``job.chain`` and ``job.batch``, as the jobs of their handlers; empty after a failure.
+        published: the messages of ``job.chain`` and ``job.batch``, as their handlers get them; empty after a failure.
     """
 
     verdict: Literal["ack", "retry", "retry_after", "snooze", "permanent", "pause", "decline"]

@@ -5,7 +5,8 @@ from __future__ import annotations
 import asyncio
 import json
 import threading
-from collections.abc import Mapping
+from collections.abc import Iterator, Mapping
+from contextlib import contextmanager
 from dataclasses import dataclass
 from datetime import datetime, timedelta, timezone
 from functools import partial
@@ -73,6 +74,15 @@ class Worker(Protocol):
     def progress(self, value: bytes) -> None: ...
 
 
+@contextmanager
+def _mistakes_are_permanent() -> Iterator[None]:
+    """For the arguments of `Job.chain` and `Job.batch`. A retry would only repeat the work, and then the mistake."""
+    try:
+        yield
+    except (TypeError, ValueError) as error:
+        raise Permanent(error) from error
+
+
 class Effects:
     """What a handler reports to the broker: its progress, and the messages to publish with its ack."""
 
@@ -90,16 +100,19 @@ class Effects:
         self.on_outcome: Callable[[Job, Any], object] | None = None  # A framework's hook for this attempt.
 
     def encode(self, message: Message) -> tuple[str, service_pb2.NewMessage]:
-        queue, encoded = _message.encode(message)
+        with _mistakes_are_permanent():
+            queue, encoded = _message.encode(message)
         _message.add_headers(encoded, self.headers)
         return queue, encoded
 
     def add(self, queue: str, tenant: str, message: service_pb2.NewMessage, batch: service_pb2.BatchRef | None) -> None:
         if len(self.messages) >= _MESSAGES_MAX:
-            raise ValueError(
-                f"A job can publish at most {_MESSAGES_MAX} messages. Publish the rest from a follow-on job."
+            raise Permanent(
+                f"A job can publish at most {_MESSAGES_MAX} messages. Split the work into pages: let each job publish "
+                "one page, and chain the job for the next page."
             )
-        _message.within(tenant, message, batch).tenant = ""  # The broker copies the tenant from the job.
+        with _mistakes_are_permanent():
+            _message.within(tenant, message, batch).tenant = ""  # The broker copies the tenant from the job.
         self.messages.append((queue, message))
         if self.has_ended:  # Checked last, because the handler may end in another thread.
             raise RuntimeError("The message was not published because the handler has ended or is in another process")
@@ -184,17 +197,19 @@ class Job:
 
         The message gets the job's tenant and by default its lane, and takes no idempotency key. If the job is a member
         of a batch, the message joins that batch, unless it is a schedule or `outside_batch` is set. A job can publish
-        1,024 messages. If the broker rejects one of them, the job becomes a dead letter with that error. Returns at
-        once, also in an async handler.
+        1,024 messages. One more, or an invalid one, raises `Permanent`. If the broker rejects one of them, the job also
+        becomes a dead letter with that error. Returns at once, also in an async handler.
         """
         queue, encoded = self._effects.encode(message)
-        is_outside = _arguments.boolean("outside_batch", outside_batch) or encoded.HasField("repeat")
+        with _mistakes_are_permanent():
+            is_outside = _arguments.boolean("outside_batch", outside_batch) or encoded.HasField("repeat")
         self._effects.add(queue, self.tenant, encoded, None if is_outside else self._effects.batch)
 
     def batch(self, follow_up: Message, *, timeout: float | timedelta = BATCH_TIMEOUT) -> JobBatch:
         """Like ``Client.batch``, but the ack publishes the follow-up and its members, as it does for `chain`."""
         queue, encoded = self._effects.encode(follow_up)
-        _message.make_follow_up(encoded, follow_up, timeout)
+        with _mistakes_are_permanent():
+            _message.make_follow_up(encoded, follow_up, timeout)
         self._effects.add(queue, self.tenant, encoded, self._effects.batch)
         self._effects.open_batches += 1
         return JobBatch(self, queue, encoded)

@@ -15,7 +15,7 @@ public interface Batch {
    *
    * @throws VezException if an earlier member was not accepted
    * @throws IllegalArgumentException if the message is invalid or has another tenant or an
-   *     idempotency key
+   *     idempotency key. The batch of a job throws {@link Permanent} instead
    * @throws IllegalStateException if the batch is not open any more
    */
   void publish(Message member);

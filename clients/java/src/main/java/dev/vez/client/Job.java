@@ -14,6 +14,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -182,8 +183,9 @@ public final class Job {
    * job is a member of a batch, the message joins that batch, unless it is a schedule. If the
    * broker rejects it, for example because its unique key is held, the job becomes a dead letter.
    *
-   * @throws IllegalArgumentException if the message has another tenant or an idempotency key
-   * @throws IllegalStateException if the job already has 1,024 messages, or its handler has ended
+   * @throws Permanent if the message is invalid, has another tenant or an idempotency key, or if
+   *     the job already has 1,024 messages
+   * @throws IllegalStateException if the job's handler has ended
    */
   public void chain(Message next) {
     output.add(List.of(added(next, ownBatch())));
@@ -206,7 +208,7 @@ public final class Job {
    */
   public <E extends Exception> void batch(
       Message followUp, Duration timeout, Batch.Members<E> members) throws E {
-    JobOutput.Added first = added(followUp.followUp(timeout), ownBatch());
+    JobOutput.Added first = added(checked(() -> followUp.followUp(timeout)), ownBatch());
     BatchRef opened =
         BatchRef.newBuilder()
             .setQueue(followUp.queue())
@@ -227,9 +229,19 @@ public final class Job {
     return delivery.hasBatch() ? delivery.getBatch() : null;
   }
 
+  /** Makes a mistake in a message permanent, because a retry would only repeat the work. */
+  private static <T> T checked(Supplier<T> encoding) {
+    try {
+      return encoding.get();
+    } catch (IllegalArgumentException | VezException mistake) {
+      throw new Permanent(String.valueOf(mistake.getMessage()), mistake);
+    }
+  }
+
   private JobOutput.Added added(Message next, @Nullable BatchRef batch) {
+    Message traced = context.apply(next);
     // The broker copies the tenant from the job.
-    NewMessage.Builder encoded = context.apply(next).within(tenant(), codec).clearTenant();
+    NewMessage.Builder encoded = checked(() -> traced.within(tenant(), codec)).clearTenant();
     // A schedule never ends, so the job's batch cannot wait for it.
     if (batch != null && !(encoded.hasRepeat() && batch.equals(delivery.getBatch()))) {
       encoded.setBatch(batch);

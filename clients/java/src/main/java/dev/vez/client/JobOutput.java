@@ -36,8 +36,9 @@ final class JobOutput {
           "The message was not published because the handler has ended");
     }
     if (messages.size() + added.size() > MESSAGES_MAX) {
-      throw new IllegalStateException(
-          "A job can publish at most %d messages. Publish the rest from a follow-on job"
+      throw new Permanent(
+          ("A job can publish at most %d messages. Split the work into pages: let each job publish"
+                  + " one page, and chain the job for the next page")
               .formatted(MESSAGES_MAX));
     }
     messages.addAll(added);

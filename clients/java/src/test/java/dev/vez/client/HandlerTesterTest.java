@@ -7,6 +7,7 @@ import dev.vez.protos.vez.v1.NewMessage;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -113,7 +114,7 @@ final class HandlerTesterTest {
   }
 
   @Test
-  void shouldFailAJobWhoseMessagesAreInvalid() {
+  void shouldFailAJobPermanentlyIfItsMessagesAreInvalid() {
     Message next = Message.of("q", "x");
     Map<String, JobHandler> mistakes =
         Map.of(
@@ -123,23 +124,26 @@ final class HandlerTesterTest {
             job -> job.chain(next.idempotencyKey("k")),
             "uniqueKey is required",
             job -> job.chain(next.every(Duration.ofHours(1))),
-            "every must be at least 1 second",
-            job -> job.chain(next.every(Duration.ofMillis(60))),
             "onConflict requires a uniqueKey",
             job -> job.batch(next.onConflict(OnConflict.SKIP), _ -> {}),
             "a batch cannot",
             job -> job.batch(next.uniqueKey("k").onConflict(OnConflict.REPLACE), _ -> {}),
             "maxDelay requires",
             job -> job.chain(next.uniqueKey("k").maxDelay(Duration.ofHours(1))),
+            "the job for the next page",
+            job -> job.batch(next, all -> Collections.nCopies(1_024, next).forEach(all::publish)),
             "at most 1024 messages",
             job -> Stream.generate(() -> next).limit(1_025).forEach(each -> job.chain(each)));
 
     mistakes.forEach(
         (text, handler) -> {
           HandlerResult outcome = tester.run(handler, next.tenant("acme"));
-          assertThat(outcome.failure()).hasMessageContaining(text);
+          assertThat(outcome.verdict()).isInstanceOf(Permanent.class).hasMessageContaining(text);
           assertThat(outcome.published("q")).isEmpty();
         });
+    // Such a message cannot even be created.
+    assertThat(tester.run(job -> job.chain(next.every(Duration.ofMillis(60))), next).failure())
+        .hasMessageContaining("every must be at least 1 second");
   }
 
   @Test
