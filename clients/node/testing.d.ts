@@ -79,11 +79,16 @@ export interface Broker {
   close(): Promise<void>;
 }
 
+/** The context of a test of `node:test` or Vitest. */
+export type TestContext =
+  { after(cleanUp: () => Promise<void>): void } | { onTestFinished(cleanUp: () => Promise<void>): void };
+
 /**
  * Runs `vez server --temporary` with further arguments, and resolves when the broker accepts calls, within a few
  * seconds. The command is the value of the environment variable `VEZ`, else that of the package `vez-server`, else
  * `vez` on the `PATH`. Rejects if there is none, or if the broker does not start within a minute.
  *
- * With the context of a test of `node:test`, the broker is closed after that test.
+ * With the context of a test of `node:test` or Vitest, the broker is closed after that test. Jest has no such context:
+ * call `close` in `afterAll`.
  */
-export function broker(test?: { after(cleanUp: () => Promise<void>): void }, args?: string[]): Promise<Broker>;
+export function broker(test?: TestContext, args?: string[]): Promise<Broker>;

@@ -4,13 +4,10 @@ package veztest
 
 import (
 	"bufio"
-	"bytes"
 	"context"
 	"encoding/json"
 	"errors"
 	"fmt"
-	"io"
-	"net/http"
 	"os"
 	"os/exec"
 	"strings"
@@ -21,6 +18,7 @@ import (
 
 	"example.com/vez"
 	"example.com/vez/internal/drain"
+	"example.com/vez/vezpb"
 )
 
 const (
@@ -213,21 +211,8 @@ func (c *counting) Handle(ctx context.Context, job *vez.Job) error {
 	return err
 }
 
-// hasWork returns whether a job is running or could start.
+// hasWork returns whether a job is running or could start. It avoids the JSON API, because tests often mock net/http.
 func (b *Broker) hasWork(queue string) (bool, error) {
-	request, _ := json.Marshal(map[string]string{"queue": queue})
-	response, err := http.Post(b.Console+"/api/vez.v1.VezAdmin/Explain", "application/json", bytes.NewReader(request))
-	if err != nil {
-		return false, err
-	}
-	defer response.Body.Close()
-	body, err := io.ReadAll(response.Body)
-	if err != nil || response.StatusCode != http.StatusOK {
-		return false, fmt.Errorf("%s: %s", response.Status, body)
-	}
-	var explanation struct {
-		WorkersWanted int `json:",string"`
-	}
-	err = json.Unmarshal(body, &explanation)
-	return explanation.WorkersWanted > 0, err
+	explanation, err := b.Client.Admin().Explain(context.Background(), &vezpb.ExplainRequest{Queue: queue})
+	return explanation.GetWorkersWanted() > 0, err
 }

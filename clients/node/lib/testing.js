@@ -21,6 +21,9 @@ const { Permanent, encodeVerdict, verdictOf } = require('./verdicts.js');
 const START_MS = 60_000;
 const DRAIN_MS = 60_000;
 
+// Fake timers that advance by themselves do so every 20 ms.
+const FAKE_TIMERS_MS = 500;
+
 const STATE = { attempts: 0, isLastAttempt: false, stopReason: undefined, counts: undefined, progress: undefined };
 
 /** Returns the job for a vez.v1.NewMessage, with its effects. `onLimit` gets the limits of its type. */
@@ -121,18 +124,27 @@ const addressesOf = async (child, command) => {
   return printed;
 };
 
-/** Whether a job is running or could start. */
-const hasWork = async (url, queue) => {
-  const response = await fetch(`${url}/api/vez.v1.VezAdmin/Explain`, {
-    method: 'POST',
-    headers: { 'content-type': 'application/json' },
-    body: JSON.stringify({ queue }),
+/** Whether a job is running or could start. It avoids the JSON API, because tests often mock `fetch` and `node:http`. */
+const hasWork = async (client, queue) => {
+  const { workersWanted } = await client.admin.explain({ queue }).catch((cause) => {
+    throw new Error(`Cannot drain queue ${queue}: ${cause.message}`, { cause });
   });
-  const body = await response.json();
-  if (!response.ok) {
-    throw new Error(`Cannot drain queue ${queue}: ${body.message}`);
+  return workersWanted > 0;
+};
+
+/** Throws if a test has stopped the timers, because gRPC would then hang without a word. */
+const checkTimers = async () => {
+  let hasFired = false;
+  setImmediate(() => process.nextTick(() => (hasFired = true)));
+  for (let waitedMs = 0; !hasFired; waitedMs++) {
+    if (waitedMs === FAKE_TIMERS_MS) {
+      throw new Error(
+        'A broker cannot be used while fake timers stand still. Fake only Date, or let them advance: ' +
+          'vi.useFakeTimers({ shouldAdvanceTime: true }) or jest.useFakeTimers({ advanceTimers: true })',
+      );
+    }
+    await sleep(1);
   }
-  return Number(body.workersWanted) > 0;
 };
 
 /** The program of the package vez-server, if the application has installed it. */
@@ -147,6 +159,14 @@ const packagedCommand = () => {
 };
 
 const broker = async (test, args = []) => {
+  const afterTest = test?.after ?? test?.onTestFinished;
+  if (test && !afterTest) {
+    throw new TypeError(
+      'broker(t) takes the context of a test of node:test or Vitest. Elsewhere, as in Jest, call broker() without ' +
+        'it, and close() after the tests',
+    );
+  }
+  await checkTimers();
   const command = process.env.VEZ || packagedCommand() || 'vez';
   const child = spawn(command, ['server', '--temporary', ...args], { stdio: ['ignore', 'pipe', 'inherit'] });
   const exited = new Promise((resolve) => child.once('exit', resolve));
@@ -158,6 +178,7 @@ const broker = async (test, args = []) => {
 
   const drain = async (queue, handler) => {
     validate.handler(handler);
+    await checkTimers();
     let jobs = 0;
     let failure;
     const count = async (job) => {
@@ -173,7 +194,7 @@ const broker = async (test, args = []) => {
     const consumer = client.consume(queue, count, { [NO_PREFETCH]: true }); // The order must not depend on timing.
     try {
       const deadline = performance.now() + DRAIN_MS;
-      for (; !failure && (await hasWork(printed.console, queue)); await sleep(10)) {
+      for (; !failure && (await hasWork(client, queue)); await sleep(10)) {
         if (performance.now() > deadline) {
           throw new Error(`Queue ${queue} still has work after ${DRAIN_MS} ms and ${jobs} jobs`);
         }
@@ -194,7 +215,7 @@ const broker = async (test, args = []) => {
     await exited;
   };
 
-  test?.after(close);
+  afterTest?.call(test, close);
   return { address: printed.address, console: printed.console, client, drain, close };
 };
 

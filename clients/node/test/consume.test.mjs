@@ -221,6 +221,27 @@ test('does not prefetch in a drain, and fails it if an assertion fails or a job 
   assert.equal(size.mock.callCount(), 0);
 });
 
+test('drains with a mocked fetch, explains stopped timers, and closes its broker after a test of Vitest', async (t) => {
+  await assert.rejects(
+    testing.broker(() => {}),
+    /as in Jest/,
+  );
+  let onFinished;
+  const { client, drain } = await testing.broker({ onTestFinished: (cleanUp) => (onFinished = cleanUp) });
+  t.mock.method(globalThis, 'fetch', async () => new Response('{}'));
+  await client.declareQueue('q');
+  await client.publishAll(messagesOf('q', ['first', 'second']));
+  assert.equal(await drain('q', () => sleep(50)), 2);
+
+  const stopped = t.mock.method(globalThis, 'setImmediate', () => {});
+  const drainedInVain = drain('q', () => {});
+  stopped.mock.restore();
+  await assert.rejects(drainedInVain, /fake timers stand still/);
+
+  await onFinished();
+  await assert.rejects(client.publish('q', 'x'), /closed/);
+});
+
 test('releases a job that is stopped by the shutdown, whatever its verdict', async (t) => {
   logOf(t);
   const client = clientOf(t, { shutdownTimeoutMs: 0 });

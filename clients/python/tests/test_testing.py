@@ -77,6 +77,19 @@ def test_stops_broker_after_a_failure():
         socket.create_connection(("127.0.0.1", broker.address.rpartition(":")[2]))
 
 
+def test_drains_with_frozen_time_and_a_proxy(python, broker):
+    code = f"""
+        from freezegun import freeze_time
+        from vez import testing
+        broker = testing.Broker({broker.address!r}, {broker.temporary.console!r}, client)
+        with freeze_time("2020-01-01"):
+            client.declare_queue(queue)
+            client.publish(queue, "x")
+            assert broker.drain(queue, lambda job: print("frozen at", time.time())) == 1
+        """
+    assert "frozen at 1577836800" in python(code, http_proxy="http://127.0.0.1:1", no_proxy="").finish()
+
+
 @pytest.mark.parametrize(("command", "error"), [("/missing/vez", "Install Vez"), ("false", "did not start")])
 def test_explains_why_no_broker_starts(monkeypatch, command, error):
     monkeypatch.setenv("VEZ", command)

@@ -7,13 +7,12 @@ import os
 import random
 import socket
 import threading
-import time
 from collections.abc import Iterator
 from concurrent.futures import Future
 from contextlib import suppress
 from datetime import timedelta
 
-from . import _arguments, _child, _errors, _liveness, _notices, _process, _runners
+from . import _arguments, _child, _errors, _liveness, _notices, _process, _real_time, _runners
 from ._actions import Failure, Notice, OutcomeKind
 from ._attempt import NEVER, SECOND, Attempt, Now, State, StopReason
 from ._errors import VezError
@@ -39,7 +38,7 @@ _LINGER_SECONDS = 0.002
 
 
 def _clock() -> Now:
-    return Now(time.monotonic_ns() // 1_000, int(time.time() * 1_000))
+    return Now(_real_time.monotonic_ns() // 1_000, int(_real_time.wall() * 1_000))
 
 
 def _micros(seconds: float) -> int:

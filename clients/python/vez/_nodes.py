@@ -10,7 +10,7 @@ from typing import Any, Callable
 
 import grpc
 
-from . import _errors, _process
+from . import _errors, _process, _real_time
 from ._backoff import Backoff
 from ._endpoints import Endpoints, is_loopback
 from ._errors import VezError
@@ -79,7 +79,8 @@ class Nodes:
             node, channel = self._connect()
             call = channel.unary_unary("/vez.v1." + method, type(request).SerializeToString, response.FromString)
             try:
-                options = {"timeout": max(0, deadline - time.monotonic()), "metadata": self._metadata}
+                left = max(0, deadline - time.monotonic()) + _real_time.frozen_lag()
+                options = {"timeout": left, "metadata": self._metadata}
                 # With gevent, each blocking call would occupy one of the ten threads on which all calls depend.
                 answer = call.future(request, **options).result() if _process.is_green() else call(request, **options)
                 if answer is None:

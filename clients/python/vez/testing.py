@@ -18,7 +18,7 @@ from contextlib import contextmanager
 from dataclasses import dataclass, replace
 from typing import Any, Callable
 
-from . import _handler, _job_router, _message
+from . import _handler, _job_router, _message, _real_time
 from ._async_client import AsyncClient
 from ._attempt import StopReason
 from ._client import Client
@@ -260,9 +260,9 @@ class Broker:
         return jobs.result()
 
     def _await_idle(self, queue: str, jobs: _Jobs, wait: Callable[[float], None] = time.sleep) -> None:
-        deadline = time.monotonic() + _DRAIN_SECONDS
+        deadline = _real_time.monotonic_ns() + _DRAIN_SECONDS * 10**9
         while int(self._explain(queue).get("workersWanted", 0)):
-            if time.monotonic() > deadline:
+            if _real_time.monotonic_ns() > deadline:
                 raise RuntimeError(f"Queue {queue} still has work after {_DRAIN_SECONDS} s")
             wait(_POLL_SECONDS)
             jobs.result()
