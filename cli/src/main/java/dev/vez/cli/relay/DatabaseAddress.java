@@ -43,6 +43,8 @@ final class DatabaseAddress {
     }
     defaults.setProperty("ApplicationName", "vez relay");
     defaults.setProperty("socketTimeout", "30");
+    // Named statements belong to a session, which PgBouncer may change after each transaction.
+    defaults.setProperty("prepareThreshold", "0");
     if (password != null) {
       defaults.setProperty("password", password);
     }

@@ -19,7 +19,10 @@ import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** A connection to the table {@code vez_outbox}, with all of the relay's SQL. Not thread-safe. */
+/**
+ * A connection to the table {@code vez_outbox}, with all of the relay's SQL. No setting or lock may
+ * outlive its transaction, because a connection pooler shares sessions. Not thread-safe.
+ */
 final class OutboxSql implements AutoCloseable {
 
   /**

@@ -282,6 +282,32 @@ final class RelayIT {
     }
   }
 
+  /** PgBouncer in transaction mode would pass such state on to other clients. */
+  @Test
+  void shouldLeaveNoStateInItsSession() {
+    client.vez().declareQueue("pooled");
+    // A deferred trigger runs in the relay's session, after all other statements of the round.
+    postgres.sql(
+        """
+        CREATE TABLE session_state (name text);
+        CREATE FUNCTION record_state() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN
+          PERFORM pg_advisory_unlock_all();
+          INSERT INTO session_state
+            SELECT statement FROM pg_prepared_statements
+            UNION ALL SELECT pg_listening_channels()
+            UNION ALL SELECT 'transaction lock' FROM pg_locks
+              WHERE locktype = 'advisory' AND pid = pg_backend_pid();
+          RETURN NULL;
+        END $$;
+        CREATE CONSTRAINT TRIGGER record_state AFTER DELETE ON vez_outbox INITIALLY DEFERRED
+          FOR EACH ROW WHEN (OLD.queue = 'pooled') EXECUTE FUNCTION record_state()
+        """);
+    fill("pooled", "''", 1);
+    postgres.awaitRows(0, "true");
+
+    assertThat(postgres.sql("SELECT name FROM session_state")).containsExactly("transaction lock");
+  }
+
   @Test
   void shouldExplainAWrongConfiguration() {
     postgres.sql(
