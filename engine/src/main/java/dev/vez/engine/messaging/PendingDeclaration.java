@@ -59,7 +59,7 @@ final class PendingDeclaration extends PendingRequest<DeclareSchedules.Declared>
     if (schedules.size() > DeclareSchedules.SCHEDULES_MAX) {
       return new Rejection.InvalidArgument(
           "schedules",
-          "at most %d can be declared, but there are %d; publish the others"
+          "at most %d can be declared, but there are %d. Publish each tenant's schedule instead; see docs/guides/cron.md#a-schedule-for-each-tenant"
               .formatted(DeclareSchedules.SCHEDULES_MAX, schedules.size()));
     }
     Set<String> keys = new HashSet<>();

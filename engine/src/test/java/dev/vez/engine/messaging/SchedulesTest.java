@@ -496,7 +496,7 @@ class SchedulesTest {
             node.rejected(
                     declare(Collections.nCopies(1_001, valid).toArray(PublishInput.Message[]::new)))
                 .toString())
-        .contains("at most 1000");
+        .contains("at most 1000", "Publish each tenant's schedule");
 
     assertThat(node.store().image().all(RecordKey.Type.UNIQUE_KEY)).isEqualTo(before);
   }
