@@ -44,6 +44,10 @@ public record Published(String id, Status status, String queue, String tenant, S
     return new Published(result.getMessageId(), status, queue, tenant, result.getUniqueKey());
   }
 
+  boolean isPending() {
+    return status == Status.PENDING;
+  }
+
   String requiredKey() {
     if (uniqueKey.isEmpty()) {
       throw new IllegalArgumentException(

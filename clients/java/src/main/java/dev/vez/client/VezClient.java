@@ -82,6 +82,8 @@ public final class VezClient implements Publisher, AutoCloseable {
   /** Started with the first message. Set under the lock of {@link #producers}. */
   private volatile @Nullable Producer defaultProducer;
 
+  private volatile PendingMessages pending = (queue, tenant, key, isHandle, timeout) -> {};
+
   private volatile boolean isClosed;
 
   /** Creates a client over an existing channel. */
@@ -318,6 +320,14 @@ public final class VezClient implements Publisher, AutoCloseable {
     return PreparedMessage.of(options.instrumentation().addHeaders(message), options.json());
   }
 
+  /**
+   * For frameworks that use {@link #prepare}: makes {@code cancel} and a waiting {@code lookup}
+   * first wait until such a message is published, up to the client's timeout or the lookup's wait.
+   */
+  public void setPendingMessages(PendingMessages messages) {
+    pending = Objects.requireNonNull(messages, "messages");
+  }
+
   private Producer startDefaultProducer() {
     synchronized (producers) {
       Producer producer = defaultProducer;
@@ -390,7 +400,7 @@ public final class VezClient implements Publisher, AutoCloseable {
    * @throws IllegalArgumentException if the message has no unique key; see {@link Message#handle}
    */
   public JobStatus lookup(Published handle, Duration wait) {
-    return lookup(handle.queue(), handle.tenant(), handle.requiredKey(), wait);
+    return lookup(handle.queue(), handle.tenant(), handle.requiredKey(), handle.isPending(), wait);
   }
 
   /** Like {@link #lookup(String, String, String, Duration)}, without waiting. */
@@ -404,6 +414,11 @@ public final class VezClient implements Publisher, AutoCloseable {
    * whatever it is. The outcome of a job is only known if its message has {@link Message#keep}.
    */
   public JobStatus lookup(String queue, String tenant, String uniqueKey, Duration wait) {
+    return lookup(queue, tenant, uniqueKey, /* isPending= */ false, wait);
+  }
+
+  private JobStatus lookup(
+      String queue, String tenant, String uniqueKey, boolean isPending, Duration wait) {
     Arguments.upTo("wait", wait, Duration.ofDays(3_650), "ten years");
     LookupRequest.Builder request =
         LookupRequest.newBuilder()
@@ -412,6 +427,10 @@ public final class VezClient implements Publisher, AutoCloseable {
             .setUniqueKey(Arguments.text("uniqueKey", uniqueKey));
     long left = wait.toNanos();
     long deadline = System.nanoTime() + left;
+    if (left > 0) {
+      pending.await(queue, tenant, uniqueKey, isPending, wait);
+      left = Math.max(0, deadline - System.nanoTime());
+    }
     while (true) {
       Duration step = Duration.ofNanos(Math.min(left, WAIT_NANOS_MAX));
       request.setWaitMs((int) Arguments.millis(step));
@@ -436,7 +455,7 @@ public final class VezClient implements Publisher, AutoCloseable {
    * @throws IllegalArgumentException if the message has no unique key; see {@link Message#handle}
    */
   public CancelResult cancel(Published handle) {
-    return cancel(handle.queue(), handle.tenant(), handle.requiredKey());
+    return cancel(handle.queue(), handle.tenant(), handle.requiredKey(), handle.isPending());
   }
 
   /** Like {@link #cancel(String, String, String)}, for a message without a tenant. */
@@ -451,12 +470,17 @@ public final class VezClient implements Publisher, AutoCloseable {
    * NOT_FOUND} does not prove that the job has run.
    */
   public CancelResult cancel(String queue, String tenant, String uniqueKey) {
+    return cancel(queue, tenant, uniqueKey, /* isPending= */ false);
+  }
+
+  private CancelResult cancel(String queue, String tenant, String uniqueKey, boolean isPending) {
     CancelRequest request =
         CancelRequest.newBuilder()
             .setQueue(Arguments.text("queue", queue))
             .setTenant(Arguments.text("tenant", tenant))
             .addUniqueKeys(Arguments.text("uniqueKey", uniqueKey))
             .build();
+    pending.await(queue, tenant, uniqueKey, isPending, options.timeout());
     var results = calls.idempotent(VezServiceGrpc.getCancelMethod(), request).getResultsList();
     if (results.isEmpty()) {
       throw VezException.invalidResponse("no result");

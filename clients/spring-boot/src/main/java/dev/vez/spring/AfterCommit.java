@@ -1,6 +1,8 @@
 package dev.vez.spring;
 
 import dev.vez.client.Message;
+import dev.vez.client.PreparedMessage;
+import dev.vez.client.Published;
 import dev.vez.client.VezClient;
 import java.util.ArrayList;
 import java.util.IdentityHashMap;
@@ -19,7 +21,7 @@ final class AfterCommit implements TransactionSynchronization {
   private static final int MESSAGES_MAX = 100_000;
 
   private final VezClient client;
-  private final List<Message> messages = new ArrayList<>();
+  private final List<PreparedMessage> messages = new ArrayList<>();
 
   /**
    * The number of messages at each savepoint. Savepoints that are older than this object had none.
@@ -47,13 +49,20 @@ final class AfterCommit implements TransactionSynchronization {
     return registered().anyMatch(each -> each.isCommitted);
   }
 
+  /** Whether the message with this handle waits for the open transaction. */
+  static boolean holds(Published handle) {
+    return registered()
+        .flatMap(each -> each.messages.stream())
+        .anyMatch(each -> each.handle().equals(handle));
+  }
+
   private static Stream<AfterCommit> registered() {
     return TransactionSynchronizationManager.getSynchronizations().stream()
         .filter(AfterCommit.class::isInstance)
         .map(AfterCommit.class::cast);
   }
 
-  void add(List<Message> more) {
+  void add(List<PreparedMessage> more) {
     if (messages.size() + more.size() > MESSAGES_MAX) {
       throw new IllegalStateException(
           "A transaction can publish at most %d messages. Split it, or set vez.outbox=true"
@@ -75,7 +84,7 @@ final class AfterCommit implements TransactionSynchronization {
   @Override
   public void afterCommit() {
     isCommitted = true;
-    List<Message> all = List.copyOf(messages);
+    List<Message> all = messages.stream().map(PreparedMessage::message).toList();
     messages.clear();
     client.publishAll(all);
   }

@@ -9,11 +9,33 @@ import org.springframework.util.ClassUtils;
 final class Transactions {
 
   private static final boolean IS_PRESENT =
-      ClassUtils.isPresent(
-          "org.springframework.transaction.TransactionManager",
-          Transactions.class.getClassLoader());
+      isPresent("org.springframework.transaction.TransactionManager");
+  private static final boolean HAS_JDBC = isPresent("org.springframework.jdbc.core.JdbcTemplate");
 
   private Transactions() {}
+
+  private static boolean isPresent(String className) {
+    return ClassUtils.isPresent(className, Transactions.class.getClassLoader());
+  }
+
+  /** Throws an exception if a transaction could roll back without the template learning of it. */
+  static void checkObservable() {
+    if (HAS_JDBC
+        && JdbcTransactions.open().size()
+            > (TransactionSynchronizationManager.isActualTransactionActive() ? 1 : 0)) {
+      throw new IllegalStateException(
+          "Cannot wait for the commit, because transactions of several transaction managers are open,"
+              + " or one without synchronization. Publish where only one synchronized transaction is"
+              + " open, or use VezClient to publish at once");
+    }
+  }
+
+  /** Returns the error for a call that needs a message which waits for the caller's own commit. */
+  static IllegalStateException uncommitted() {
+    return new IllegalStateException(
+        "Cannot cancel or wait for a job in the transaction that has published it, because the broker"
+            + " only gets it after the commit");
+  }
 
   /**
    * Returns whether a transaction can still take callbacks. False in an after-commit event

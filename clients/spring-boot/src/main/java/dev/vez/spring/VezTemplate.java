@@ -5,6 +5,7 @@ import dev.vez.client.PreparedMessage;
 import dev.vez.client.Published;
 import dev.vez.client.Publisher;
 import dev.vez.client.VezClient;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -20,7 +21,11 @@ import org.jspecify.annotations.Nullable;
  * is committed. More than 100,000 waiting messages cause an {@link IllegalStateException}.
  *
  * <p>With {@code vez.outbox=true}, every message is inserted into the table {@code vez_outbox}
- * instead, so that a crash cannot lose it.
+ * instead, so that a crash cannot lose it. The client's {@code cancel} and a waiting {@code lookup}
+ * then first wait until the relay has published the row.
+ *
+ * <p>Publishing throws an {@link IllegalStateException} while transactions of several data sources
+ * are open, and with the outbox in any transaction of another data source.
  */
 public final class VezTemplate implements Publisher {
 
@@ -30,6 +35,7 @@ public final class VezTemplate implements Publisher {
   VezTemplate(VezClient client, @Nullable Outbox outbox) {
     this.client = client;
     this.outbox = outbox;
+    client.setPendingMessages(this::awaitPublish);
   }
 
   /**
@@ -42,6 +48,7 @@ public final class VezTemplate implements Publisher {
   /** In a transaction or with the outbox, the stage is already complete, with a pending handle. */
   @Override
   public CompletionStage<Published> send(Message message) {
+    Transactions.checkObservable();
     return isImmediate()
         ? client.send(message)
         : CompletableFuture.completedStage(publishAll(List.of(message)).get(0));
@@ -49,17 +56,32 @@ public final class VezTemplate implements Publisher {
 
   @Override
   public List<Published> publishAll(List<Message> messages) {
+    Transactions.checkObservable();
     if (isImmediate()) {
       return client.publishAll(messages);
     }
     List<PreparedMessage> prepared = messages.stream().map(client::prepare).toList();
-    List<Message> encoded = prepared.stream().map(PreparedMessage::message).toList();
+    List<Published> handles = prepared.stream().map(PreparedMessage::handle).toList();
     if (outbox == null) {
-      AfterCommit.of(client).add(encoded);
+      AfterCommit.of(client).add(prepared);
     } else {
-      outbox.insert(encoded.stream().map(client::outboxRow).toList());
+      outbox.insert(
+          prepared.stream().map(each -> client.outboxRow(each.message())).toList(), handles);
     }
-    return prepared.stream().map(PreparedMessage::handle).toList();
+    return handles;
+  }
+
+  private void awaitPublish(
+      String queue, String tenant, String uniqueKey, boolean isHandle, Duration timeout) {
+    Published handle = new Published("", Published.Status.PENDING, queue, tenant, uniqueKey);
+    if (outbox != null) {
+      outbox.awaitRelay(handle, timeout);
+      if (isHandle) {
+        outbox.checkNotRejected(handle);
+      }
+    } else if (Transactions.isOpen() && AfterCommit.holds(handle)) {
+      throw Transactions.uncommitted();
+    }
   }
 
   private boolean isImmediate() {

@@ -3,9 +3,15 @@ package dev.vez.spring;
 import static dev.vez.protos.vez.v1.SettleStatus.SETTLE_STATUS_SETTLED;
 
 import com.google.protobuf.ByteString;
+import dev.vez.protos.vez.v1.CancelRequest;
+import dev.vez.protos.vez.v1.CancelResponse;
+import dev.vez.protos.vez.v1.CancelResult;
 import dev.vez.protos.vez.v1.DeclareRequest;
 import dev.vez.protos.vez.v1.DeclareSchedulesRequest;
 import dev.vez.protos.vez.v1.DeclareSchedulesResponse;
+import dev.vez.protos.vez.v1.JobState;
+import dev.vez.protos.vez.v1.LookupRequest;
+import dev.vez.protos.vez.v1.LookupResponse;
 import dev.vez.protos.vez.v1.NewMessage;
 import dev.vez.protos.vez.v1.PublishRequest;
 import dev.vez.protos.vez.v1.PublishResponse;
@@ -123,6 +129,30 @@ final class FakeBroker implements AutoCloseable {
   }
 
   private final class Service extends VezServiceGrpc.VezServiceImplBase {
+    @Override
+    public void cancel(CancelRequest request, StreamObserver<CancelResponse> answer) {
+      CancelResult result =
+          isPublished(request.getUniqueKeys(0))
+              ? CancelResult.CANCEL_RESULT_CANCELLED
+              : CancelResult.CANCEL_RESULT_NOT_FOUND;
+      answer.onNext(CancelResponse.newBuilder().addResults(result).build());
+      answer.onCompleted();
+    }
+
+    @Override
+    public void lookup(LookupRequest request, StreamObserver<LookupResponse> answer) {
+      JobState state =
+          isPublished(request.getUniqueKey())
+              ? JobState.JOB_STATE_SUCCEEDED
+              : JobState.JOB_STATE_UNKNOWN;
+      answer.onNext(LookupResponse.newBuilder().setState(state).build());
+      answer.onCompleted();
+    }
+
+    private boolean isPublished(String key) {
+      return published.stream().anyMatch(each -> each.getUniqueKey().equals(key));
+    }
+
     @Override
     public StreamObserver<PublishRequest> publish(StreamObserver<PublishResponse> answers) {
       return new StreamObserver<>() {

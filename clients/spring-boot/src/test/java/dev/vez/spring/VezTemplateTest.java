@@ -3,6 +3,8 @@ package dev.vez.spring;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.vez.client.CancelResult;
+import dev.vez.client.JobStatus;
 import dev.vez.client.Message;
 import dev.vez.client.Published;
 import dev.vez.client.Publisher;
@@ -10,11 +12,15 @@ import dev.vez.client.VezException;
 import dev.vez.protos.vez.v1.NewMessage;
 import io.opentelemetry.api.OpenTelemetry;
 import io.opentelemetry.sdk.OpenTelemetrySdk;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
@@ -40,11 +46,10 @@ import org.springframework.transaction.support.TransactionTemplate;
 @ExtendWith(OutputCaptureExtension.class)
 final class VezTemplateTest {
 
-  /** Without auto-commit, a row that nobody commits is lost. */
-  private final DataSource database =
-      new DriverManagerDataSource(
-          "jdbc:h2:mem:" + UUID.randomUUID() + ";DB_CLOSE_DELAY=-1;AUTOCOMMIT=OFF");
+  private static final Duration MINUTE = Duration.ofMinutes(1);
 
+  private final DataSource database = database();
+  private final DataSource other = database();
   private final JdbcTemplate jdbc = new JdbcTemplate(database);
   @AutoClose private final FakeBroker broker = new FakeBroker();
   private final ApplicationContextRunner runner =
@@ -55,7 +60,14 @@ final class VezTemplateTest {
 
   VezTemplateTest() {
     jdbc.execute(
-        "CREATE TABLE vez_outbox (id serial, queue text, tenant text, type text, payload bytea, options bytea)");
+        "CREATE TABLE vez_outbox (id serial, queue text, tenant text, type text, payload bytea, options bytea,"
+            + " error text, retry_at timestamp)");
+  }
+
+  /** Without auto-commit, a row that nobody commits is lost. */
+  private static DataSource database() {
+    return new DriverManagerDataSource(
+        "jdbc:h2:mem:" + UUID.randomUUID() + ";DB_CLOSE_DELAY=-1;AUTOCOMMIT=OFF");
   }
 
   private void run(boolean outbox, Consumer<VezTemplate> test) {
@@ -66,7 +78,19 @@ final class VezTemplateTest {
   }
 
   private void transaction(Propagation propagation, boolean commits, Runnable work) {
-    var template = new TransactionTemplate(new DataSourceTransactionManager(database));
+    transaction(new DataSourceTransactionManager(database), propagation, commits, work);
+  }
+
+  private void inOther(boolean commits, Runnable work) {
+    transaction(new DataSourceTransactionManager(other), Propagation.REQUIRED, commits, work);
+  }
+
+  private static void transaction(
+      DataSourceTransactionManager manager,
+      Propagation propagation,
+      boolean commits,
+      Runnable work) {
+    var template = new TransactionTemplate(manager);
     template.setPropagationBehavior(propagation.value());
     template.executeWithoutResult(
         status -> {
@@ -163,6 +187,146 @@ final class VezTemplateTest {
             callback.accept("completion");
           }
         });
+  }
+
+  @Test
+  void shouldFollowTheTransactionOfAnyDataSource() {
+    run(
+        false,
+        vez -> {
+          inOther(false, () -> vez.publish(job("rolled back")));
+          inOther(true, () -> vez.publish(job("committed")));
+        });
+
+    assertThat(tenants(false)).containsExactly("committed");
+  }
+
+  @Test
+  void shouldKeepTheOutboxOutOfTheTransactionOfAnotherDataSource() {
+    run(
+        true,
+        vez ->
+            inOther(
+                true,
+                () -> {
+                  assertThat(tenants(true)).isEmpty(); // Binds a connection, which nobody commits.
+                  assertThatThrownBy(() -> vez.publish(job("a")))
+                      .hasMessageContaining("primary DataSource");
+                }));
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void shouldRejectTransactionsThatItCannotFollow(boolean outbox) {
+    var unsynchronized = new DataSourceTransactionManager(other);
+    unsynchronized.setTransactionSynchronization(
+        DataSourceTransactionManager.SYNCHRONIZATION_NEVER);
+    run(
+        outbox,
+        vez -> {
+          Runnable rejected =
+              () -> {
+                assertThatThrownBy(() -> vez.publish(job("a"))).hasMessageContaining("several");
+                assertThatThrownBy(() -> vez.send(job("a"))).hasMessageContaining("several");
+              };
+          commit(() -> inOther(true, rejected));
+          inOther(true, () -> commit(rejected));
+          transaction(unsynchronized, Propagation.REQUIRED, true, rejected);
+          commit(
+              () -> {
+                inOther(false, () -> {});
+                new JdbcTemplate(other).execute("SELECT 1");
+                vez.publish(job("only one is open"));
+              });
+        });
+
+    assertThat(tenants(outbox)).containsExactly("only one is open");
+  }
+
+  @Test
+  void shouldWaitForTheRelayBeforeItCancelsOrAwaitsAJob() {
+    run(
+        true,
+        vez -> {
+          Published first = vez.publish(job("a").handle(true));
+          assertThat(whileRelaying(first, () -> vez.client().cancel(first)))
+              .isEqualTo(CancelResult.CANCELLED);
+          Published second = vez.publish(job("a").handle(true));
+          assertThat(whileRelaying(second, () -> vez.client().lookup(second, MINUTE).state()))
+              .isEqualTo(JobStatus.State.SUCCEEDED);
+          Published third = vez.publish(job("a").uniqueKey("k"));
+          assertThat(whileRelaying(third, () -> vez.client().cancel("q", "a", "k")))
+              .isEqualTo(CancelResult.CANCELLED);
+        });
+  }
+
+  /** Makes a call, and does the relay's work a little later. */
+  private <T> T whileRelaying(Published handle, Supplier<T> call) {
+    CompletableFuture<Void> relay =
+        CompletableFuture.runAsync(
+            () -> {
+              broker.published.add(NewMessage.newBuilder().setUniqueKey(handle.uniqueKey()).build());
+              commit(() -> jdbc.update("DELETE FROM vez_outbox"));
+            },
+            CompletableFuture.delayedExecutor(100, TimeUnit.MILLISECONDS));
+    T result = call.get();
+    relay.join();
+    return result;
+  }
+
+  @Test
+  void shouldFailIfTheRelayDoesNotPublishTheRow() {
+    runner
+        .withBean(DataSource.class, () -> database)
+        .withPropertyValues("vez.outbox=true", "vez.timeout=50ms")
+        .run(
+            context -> {
+              VezTemplate vez = context.getBean(VezTemplate.class);
+              Published handle = vez.publish(job("a").handle(true));
+              assertThatThrownBy(() -> vez.client().cancel(handle))
+                  .isInstanceOf(VezException.class)
+                  .hasMessageContaining("within 50 ms. Check that vez relay is running");
+
+              commit(() -> jdbc.update("UPDATE vez_outbox SET error = 'full', retry_at = now()"));
+              assertThatThrownBy(() -> vez.client().lookup(handle, Duration.ofMillis(20)))
+                  .hasMessageContaining("within 20 ms. Its last attempt failed: full");
+            });
+  }
+
+  @Test
+  void shouldReportARejectedRowOnlyForItsHandle() {
+    run(
+        true,
+        vez -> {
+          vez.client().publish(job("a").uniqueKey("k"));
+          Published handle = vez.publish(job("a").uniqueKey("k"));
+          commit(() -> jdbc.update("UPDATE vez_outbox SET error = 'UNIQUE_KEY_CONFLICT'"));
+          vez.publish(job("a").uniqueKey("waits, but has another key"));
+
+          assertThatThrownBy(() -> vez.client().cancel(handle))
+              .hasMessageContaining("Repair or delete it: UNIQUE_KEY_CONFLICT");
+          assertThatThrownBy(() -> vez.client().lookup(handle, MINUTE))
+              .hasMessageContaining("UNIQUE_KEY_CONFLICT");
+          assertThat(vez.client().cancel("q", "a", "k")).isEqualTo(CancelResult.CANCELLED);
+        });
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void shouldNotCancelOrAwaitAJobBeforeItsCommit(boolean outbox) {
+    run(
+        outbox,
+        vez ->
+            commit(
+                () -> {
+                  Published handle = vez.publish(job("a").handle(true));
+                  assertThatThrownBy(() -> vez.client().cancel(handle))
+                      .hasMessageContaining("after the commit");
+                  assertThatThrownBy(() -> vez.client().lookup(handle, MINUTE))
+                      .hasMessageContaining("after the commit");
+                  assertThat(vez.client().cancel("q", "a", "another"))
+                      .isEqualTo(CancelResult.NOT_FOUND);
+                }));
   }
 
   @Test
