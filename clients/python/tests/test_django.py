@@ -5,6 +5,7 @@ import getpass
 import glob
 import importlib
 import os
+import re
 import shutil
 import signal
 import subprocess
@@ -14,6 +15,7 @@ import uuid
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import suppress
 from datetime import timedelta
+from pathlib import Path
 
 import django
 import pytest
@@ -30,12 +32,13 @@ from django.utils import timezone
 from harness import reserved_port, wait_until
 
 import vez
+import vez.django
 
 BACKEND = {"BACKEND": "vez.django.Backend"}
 settings.configure(
     INSTALLED_APPS=["vez.django"],
     TASKS={"default": BACKEND},
-    DATABASES={"default": {"ENGINE": "django.db.backends.sqlite3", "NAME": "/dev/null"}},
+    DATABASES={each: {"ENGINE": "django.db.backends.sqlite3", "NAME": "/dev/null"} for each in ("default", "other")},
 )
 django.setup()
 
@@ -330,6 +333,49 @@ def test_publishes_only_what_is_committed(tasks):
     assert tasks.drain() == 2
 
 
+@pytest.mark.parametrize("aliases", [["other"], ["default", "other"], ["other", "default"]])
+def test_waits_for_the_transactions_of_all_databases(tasks, aliases):
+    def enqueue(remaining, rolled_back):
+        if not remaining:
+            return tasks(add).enqueue(1, 1)
+        with transaction.atomic(using=remaining[0]):
+            result = enqueue(remaining[1:], rolled_back)
+            with pytest.raises(TaskResultDoesNotExist):
+                result.refresh()
+            transaction.set_rollback(remaining[0] == rolled_back, using=remaining[0])
+        return result
+
+    for each in aliases:
+        enqueue(aliases, rolled_back=each)
+    enqueue(aliases, rolled_back=None).refresh()
+    assert tasks.drain() == 1
+
+
+def test_cannot_wait_for_a_manual_transaction(tasks):
+    transaction.set_autocommit(False, using="other")
+    try:
+        with pytest.raises(transaction.TransactionManagementError, match="'other', because its autocommit is off"):
+            tasks(add).enqueue(1, 1)
+    finally:
+        transaction.set_autocommit(True, using="other")
+
+
+def test_cannot_cancel_or_await_a_task_before_its_commit(tasks):
+    client, earlier = default_task_backend.client, tasks(add).enqueue(1, 1)
+    with transaction.atomic():
+        result = tasks(add, unique_key="k").enqueue(1, 1)
+        for call in (
+            result.cancel,
+            async_to_sync(result.acancel),
+            lambda: client.cancel(tasks.queue, "k"),
+            lambda: client.lookup(tasks.queue, "k", wait=1),
+        ):
+            with pytest.raises(transaction.TransactionManagementError, match="after the commit"):
+                call()
+        assert earlier.cancel() == "CANCELLED"
+    assert asyncio.run(result.acancel()) == "CANCELLED"
+
+
 def test_failure_after_the_commit_spares_the_other_tasks(tasks):
     tasks(add, unique_key="held").enqueue(1, 1)
     with pytest.raises(vez.UniqueKeyConflict, match="committed, but 1 of its 2"), transaction.atomic():
@@ -426,6 +472,131 @@ def test_options_by_task(broker):
         assert tasks.finish(tasks(fail).enqueue()).attempts == 1
     with Tasks(broker, tasks={"os.missing": {}}), pytest.raises(CommandError, match="missing"):
         call_command("vez_worker")
+
+
+@vez.django.task(takes_context=True, max_attempts=1, lane="slow", on_commit=False)
+def fail_once(context):
+    raise KeyError(context.job.lane)
+
+
+def test_options_of_the_decorator(broker):
+    with Tasks(broker) as tasks:
+        with transaction.atomic():
+            default, changed = tasks(fail_once).enqueue(), tasks(fail_once, lane="fast").enqueue()
+            default.refresh()
+        assert (tasks.finish(default).attempts, default.errors[0].traceback) == (1, "KeyError: 'slow'")
+        assert tasks.finish(changed).errors[0].traceback == "KeyError: 'fast'"
+    with Tasks(broker, tasks={fail_once.module_path: {"max_attempts": 2}}) as tasks:
+        result = tasks.finish(tasks(fail_once).enqueue())
+        assert (result.attempts, result.errors[0].traceback) == (2, "KeyError: 'slow'")
+
+
+def undecorated():
+    pass
+
+
+def test_wrong_options_fail_where_they_are_written():
+    for options, error, text in [
+        ({"max_atempts": 3}, TypeError, "max_atempts: unknown option.* max_attempts"),
+        ({"max_attempts": 0}, ValueError, "max_attempts"),
+        ({"cron": "0 2 * * *"}, TypeError, r"cron: .* Pass it to using\(\)"),
+    ]:
+        with pytest.raises(error, match=text):
+            vez.django.task(**options)(undecorated)
+    with pytest.raises(TypeError, match="Pass it to the decorator"):
+        add.using(max_attempts=3)
+    with pytest.raises(TypeError, match="Import task from vez.django" if django.VERSION >= (6, 1) else "max_attempts"):
+        task(max_attempts=3)(undecorated)
+
+
+TYPED = """\
+from typing import assert_type
+
+import django.tasks
+import vez
+from vez.django import TaskContext, TaskResult, default_task_backend, task
+
+
+@task
+def notify(tenant: str) -> None: ...
+
+
+@task(queue_name="reports", max_attempts=3, timeout=60, lane="slow")
+async def render(tenant: str, number: int) -> str:
+    return tenant
+
+
+@task(takes_context=True)
+def count(context: TaskContext, tenant: str) -> int:
+    context.job.chain(render.message(tenant, 1))
+    assert_type(context.task_result.counts, vez.Counts | None)
+    return context.attempt
+
+
+async def use() -> None:
+    result: TaskResult[str] = render.using(lane="import", queue_name="other").enqueue("acme", 1)
+    print(result.progress, result.cancel(), await result.acancel(), result.task.message("acme", 1))
+    assert_type(result.status, django.tasks.TaskResultStatus)
+    assert_type(render.get_result(result.id).return_value, str)
+    assert_type((await count.aenqueue("acme")).return_value, int)
+    assert_type(default_task_backend.client.publish(notify.message("acme")), vez.Published)
+    assert_type(notify.get_backend().client.cancel_all("reports", "acme"), int)
+
+    render.enqueue("acme", "1")  # wrong
+    count.message()  # wrong
+    render.using(lain="import")  # wrong
+    render.using(max_attempts=3)  # wrong
+    task(max_attempts="3")  # wrong
+
+
+original: django.tasks.Task[[str], None] = notify
+"""
+
+
+def test_mypy_with_django_stubs_finds_only_the_mistakes(python):
+    output = python(TYPED, "-m", "mypy", "--strict", "app.py", prelude=False).finish(1)
+    wrong = [f"app.py:{number}" for number, line in enumerate(TYPED.splitlines(), 1) if line.endswith("# wrong")]
+    assert re.findall(r"(\S+): error", output) == wrong, output
+
+
+def test_batch_of_the_guide_has_more_members_than_one_task_can_publish(python):
+    guide = (Path(__file__).parents[3] / "docs/guides/django.md").read_text()
+    (example,) = (each for each in re.findall("```python\n(.*?)```", guide, re.DOTALL) if "def render_page" in each)
+    program = """
+        import django
+        from django.conf import settings
+        from django.db import connection, models
+        from vez.django import task
+
+        settings.configure(
+            TASKS={"default": {"BACKEND": "vez.django.TestBackend"}},
+            DATABASES={"default": {"ENGINE": "django.db.backends.sqlite3", "NAME": ":memory:"}},
+        )
+        django.setup()
+
+        class Report(models.Model):
+            tenant = models.TextField()
+
+            class Meta:
+                app_label = "reports"
+
+        with connection.schema_editor() as editor:
+            editor.create_model(Report)
+        Report.objects.bulk_create(Report(tenant="acme") for _ in range(1_100))
+        rendered = []
+
+        @task
+        def render(tenant, number):
+            rendered.append(number)
+
+        @task(takes_context=True)
+        def notify(context, tenant):
+            print("rendered", len(rendered), len(set(rendered)), context.job.counts.all_succeeded)
+
+        exec(os.environ["EXAMPLE"])
+        render_all.enqueue("acme")
+        """
+    assert "rendered 1100 1100 True" in python(program, EXAMPLE=example).finish()
 
 
 def test_sentry_gets_one_event_for_a_failed_task(python):
@@ -543,13 +714,18 @@ def test_outbox(python, postgres):
         from django.core.management import call_command
         from django.db import transaction
         from django.tasks import task
+        from pytest import raises
 
-        options = {"outbox": True, "headers": lambda: {"request": "7"}}
+        options = {"outbox": True, "headers": lambda: {"request": "7"}, "client": {"timeout": 60}}
+        hasty = {"outbox": True, "client": {"timeout": 0.05}}
         database = {"ENGINE": "django.db.backends.postgresql", "NAME": "postgres", "USER": "vez", "HOST": "127.0.0.1"}
         settings.configure(
             INSTALLED_APPS=["vez.django", "vez.django.outbox"],
-            TASKS={"default": {"BACKEND": "vez.django.Backend", "QUEUES": [queue], "OPTIONS": options}},
-            DATABASES={"default": database},
+            TASKS={
+                alias: {"BACKEND": "vez.django.Backend", "QUEUES": [queue], "OPTIONS": each}
+                for alias, each in [("default", options), ("hasty", hasty)]
+            },
+            DATABASES={"default": database, "other": {**database}},
         )
         django.setup()
         call_command("migrate")
@@ -564,11 +740,29 @@ def test_outbox(python, postgres):
         with transaction.atomic():
             rejected = echo.using(limits={"undeclared": 1}).enqueue("acme")
             result = echo.enqueue("acme")
-        assert (echo.get_result(result.id).status, result.cancel()) == ("READY", "NOT_FOUND")
+            with raises(transaction.TransactionManagementError, match="after the commit"):
+                result.cancel()
+            with transaction.atomic(using="other"), raises(transaction.TransactionManagementError, match="'other'"):
+                echo.enqueue("acme")
+        with transaction.atomic(using="other"), raises(transaction.TransactionManagementError, match="'other'"):
+            echo.enqueue("acme")
+        assert echo.get_result(result.id).status == "READY"
+
+        outbox_client = echo.get_backend().client
+        cancelled = echo.using(delay=3600).enqueue("acme")
+        echo.using(unique_key="awaited").enqueue("acme")
+        with raises(vez.VezError, match="Check that vez relay is running"):
+            echo.using(backend="hasty").enqueue("acme").cancel()
+        with raises(vez.VezError, match="not published within 0.05 s"):
+            outbox_client.lookup(queue, "awaited", tenant="acme", wait=0.05)
 
         url = f"postgresql://vez@127.0.0.1:{os.environ['PGPORT']}/postgres"
         subprocess.Popen([os.environ["VEZ"], "relay", "--postgres", url])
         client.consume(queue, echo.get_backend().handle)
+        assert cancelled.cancel() == "CANCELLED"
+        assert outbox_client.lookup(queue, "awaited", tenant="acme", wait=60).state == "SUCCEEDED"
+        with raises(vez.VezError, match="rejected row .* limits"):
+            rejected.cancel()
         for each in (result, rejected):
             while not each.is_finished:
                 time.sleep(0.02)

@@ -3,7 +3,7 @@ import io
 
 import vez
 from django.core.mail import send_mail
-from django.tasks import task
+from vez.django import TaskContext, task
 
 from .models import Contact, Upload
 
@@ -11,7 +11,7 @@ CHUNK = 100
 
 
 @task(queue_name="imports", takes_context=True)
-def import_contacts(context, tenant, upload_id):
+def import_contacts(context: TaskContext, tenant: str, upload_id: int) -> None:
     """A retry resumes at the last reported progress. It may repeat a few chunks, so inserts ignore known contacts."""
     job, upload = context.job, Upload.objects.get(id=upload_id)
     reader = csv.DictReader(io.StringIO(upload.content), restval="")
@@ -27,6 +27,6 @@ def import_contacts(context, tenant, upload_id):
     job.chain(send_summary.message(tenant, upload.reply_to, len(contacts)))
 
 
-@task(queue_name="imports")
-def send_summary(tenant, address, count):
+@task(queue_name="imports", max_attempts=10)
+def send_summary(tenant: str, address: str, count: int) -> None:
     send_mail("Your import has finished", f"Imported {count} contacts for {tenant}.", None, [address])

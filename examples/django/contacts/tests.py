@@ -4,9 +4,9 @@ from unittest import mock
 
 from django.conf import settings
 from django.core import mail
-from django.tasks import default_task_backend
 from django.test import TestCase, override_settings
 from vez import testing
+from vez.django import default_task_backend
 
 from .models import Contact
 

@@ -2,9 +2,9 @@ import io
 import os
 from unittest import mock
 
-from django.tasks import default_task_backend
 from django.test import SimpleTestCase
 from vez import testing
+from vez.django import default_task_backend
 
 
 class ReportsTest(SimpleTestCase):

@@ -32,7 +32,7 @@ _STOP_POLL_SECONDS = 0.2
 _VALUE_BYTES_MAX = 64_000
 
 
-def start(sender: type, task: Task, job: Job, payload: dict[str, Any]) -> TaskResult:
+def start(sender: type, task: Task[..., Any], job: Job, payload: dict[str, Any]) -> TaskResult[Any]:
     """Returns the result of a running task, and sends task_started."""
     envelope = _open_envelope(job)
     result = _results.create(
@@ -52,7 +52,7 @@ def start(sender: type, task: Task, job: Job, payload: dict[str, Any]) -> TaskRe
     return result
 
 
-def run(result: TaskResult, job: Job, wrap: Callable[[Handler], Handler]) -> dict[str, Any]:
+def run(result: TaskResult[Any], job: Job, wrap: Callable[[Handler], Handler]) -> dict[str, Any]:
     """Returns the envelope with the task's return value, or raises the task's error.
 
     `wrap` adds the backend's middleware and limits to the call of the task.
@@ -94,7 +94,7 @@ def _open_envelope(job: Job) -> dict[str, Any]:
     return job._effects.envelope
 
 
-def finish(sender: type, result: TaskResult, job: Job, outcome: Outcome) -> None:
+def finish(sender: type, result: TaskResult[Any], job: Job, outcome: Outcome) -> None:
     """Sends task_finished if the broker has ended the task."""
     if outcome.kind not in ("succeeded", "dead", "cancelled"):
         return

@@ -10,11 +10,11 @@ import threading
 from concurrent.futures import Future
 from datetime import timedelta
 from functools import cached_property, partial
-from typing import Any
+from typing import Any, cast
 from uuid import UUID
 
 from asgiref.sync import sync_to_async
-from django import db
+from django import db, tasks
 from django.core.cache import caches
 from django.core.exceptions import ImproperlyConfigured
 from django.tasks import signals, task_backends
@@ -38,7 +38,7 @@ from .._status import Status
 from . import _attempts, _results, _transactions
 from ._results import KEY_LENGTH, TaskResult
 from ._tasks import Task
-from ._transactions import ImmediateClient, Wait
+from ._transactions import ImmediateClient, Key, Wait
 
 _LOG = logging.getLogger("vez")
 
@@ -63,7 +63,7 @@ _OPTIONS = {
 _CLIENT_DEFAULTS = {"timeout": 10, "shutdown_timeout": timedelta(days=365)}
 
 # Django creates a backend for each thread. They share these.
-_tasks: dict[str, Task] = {}
+_tasks: dict[str, Task[..., Any]] = {}
 _clients: dict[str, ImmediateClient] = {}
 _lock = threading.Lock()
 
@@ -110,7 +110,7 @@ class Backend(BaseTaskBackend):
         if misplaced := self.options["client"].keys() & {"middleware", "on_outcome", "headers"}:
             raise ValueError(f"move {min(misplaced)} from OPTIONS['client'] to OPTIONS")
         for path in self.options["tasks"]:
-            self._job_type(path, min(self.queues))
+            self._new_job_type(path, min(self.queues), {})
 
     # These are imported lazily, because their modules may define tasks.
 
@@ -134,10 +134,11 @@ class Backend(BaseTaskBackend):
     def client(self) -> ImmediateClient:
         """The `vez.Client` of this process, for calls such as ``batch``. It never waits for a commit."""
         arguments = {**_CLIENT_DEFAULTS, **self.options["client"], "headers": self._headers}
-        key = repr((arguments, os.environ.get("VEZ_ADDR")))  # Tests may change both.
+        outbox = self.options["database"] if self.options["outbox"] else None
+        key = repr((arguments, outbox, os.environ.get("VEZ_ADDR")))  # Tests may change them.
         with _lock:
             if key not in _clients:
-                _clients[key] = ImmediateClient(**arguments)
+                _clients[key] = ImmediateClient(outbox, **arguments)
             return _clients[key]
 
     def declare(self, queue: str) -> None:
@@ -176,16 +177,17 @@ class Backend(BaseTaskBackend):
                 f"has {name!r}. Without it, tasks have no tenant"
             )
 
-    def validate_task(self, task: Task) -> None:
+    def validate_task(self, task: Task[..., Any]) -> None:
         super().validate_task(task)
+        self._job_type(task)  # Checks the decorator's options.
         _tasks.setdefault(task.module_path, task)
 
-    def message(self, task: Task, args: Any, kwargs: Any) -> Message:
+    def message(self, task: Task[..., Any], args: Any, kwargs: Any) -> Message:
         """See `Task.message`."""
         payload, options = self._bind(task, args, kwargs)
-        return self._job_type(task.module_path, task.queue_name).message(payload, **options)
+        return self._job_type(task).message(payload, **options)
 
-    def enqueue(self, task: Task, args: Any, kwargs: Any) -> TaskResult:
+    def enqueue(self, task: Task[..., Any], args: Any, kwargs: Any) -> TaskResult[Any]:
         """Waits until the task is durable. In a transaction, returns at once, and the commit waits instead.
 
         The call that waits raises VezError if the broker rejects the task or cannot be reached.
@@ -196,8 +198,8 @@ class Backend(BaseTaskBackend):
             signals.task_enqueued.send(type(self), task_result=result)
         return result
 
-    async def aenqueue(self, task: Task, args: Any, kwargs: Any) -> TaskResult:
-        result: TaskResult
+    async def aenqueue(self, task: Task[..., Any], args: Any, kwargs: Any) -> TaskResult[Any]:
+        result: TaskResult[Any]
         result, wait = await sync_to_async(self._begin)(task, args, kwargs)
         if wait:
             # Not in the one thread that runs all synchronous code, which an outage of the broker would block.
@@ -205,23 +207,24 @@ class Backend(BaseTaskBackend):
             await signals.task_enqueued.asend(type(self), task_result=result)
         return result
 
-    def _begin(self, task: Task, args: Any, kwargs: Any) -> tuple[TaskResult, Wait | None]:
+    def _begin(self, task: Task[..., Any], args: Any, kwargs: Any) -> tuple[TaskResult[Any], Wait | None]:
         """Ties a task to the current transaction, or else sends it and returns a function that awaits the answer."""
         result, message = self._encode(task, args, kwargs)
         announce = partial(signals.task_enqueued.send, type(self), task_result=result)
         on_commit = getattr(task, "options", {}).get("on_commit", self.options["on_commit"])
+        key = Key(task.queue_name, message.unique_key, message.tenant)
         if _arguments.boolean("on_commit", on_commit) and self.options["outbox"]:
-            _transactions.insert_into_outbox(self._connection, task.queue_name, message)
+            _transactions.insert_into_outbox(self._connection, key, message)
             announce()
-        elif on_commit and _transactions.is_in_transaction(self._connection):
-            _transactions.after_commit(self._connection, partial(self._send, task.queue_name, message), announce)
+        elif on_commit and _transactions.open_transactions():
+            _transactions.after_commit(key, partial(self._send, task.queue_name, message), announce)
         else:
             return result, self._send(task.queue_name, message)
         return result, None
 
-    def _encode(self, task: Task, args: Any, kwargs: Any) -> tuple[TaskResult, service_pb2.NewMessage]:
+    def _encode(self, task: Task[..., Any], args: Any, kwargs: Any) -> tuple[TaskResult[Any], service_pb2.NewMessage]:
         payload, options = self._bind(task, args, kwargs)
-        job_type = self._job_type(task.module_path, task.queue_name)
+        job_type = self._job_type(task)
         key = options.get("unique_key") or get_random_string(KEY_LENGTH)
         queue, message = _message.encode(job_type.message(payload, **options))
         if not message.tenant and self._requires_tenant(queue):  # The broker's rejection could come after the commit.
@@ -240,7 +243,7 @@ class Backend(BaseTaskBackend):
         settings = _settings.encode(_settings.QueueSettings, self.options["queues"].get(queue, {}))
         return settings.require_tenant and not settings.on_enqueue  # A script may set the tenant.
 
-    def _bind(self, task: Task, args: Any, kwargs: Any) -> tuple[dict[str, Any], dict[str, Any]]:
+    def _bind(self, task: Task[..., Any], args: Any, kwargs: Any) -> tuple[dict[str, Any], dict[str, Any]]:
         """Returns the payload and the message options for a call."""
         self.validate_task(task)
         options = {name: value for name, value in getattr(task, "options", {}).items() if name != "on_commit"}
@@ -260,7 +263,7 @@ class Backend(BaseTaskBackend):
             options.setdefault("unique_key", hashlib.sha256(str(request).encode()).hexdigest()[: 2 * KEY_LENGTH])
         return {"task": task.module_path, "args": normalize_json(args), "kwargs": normalize_json(kwargs)}, options
 
-    def _tenant(self, task: Task, args: Any, kwargs: Any) -> object:
+    def _tenant(self, task: Task[..., Any], args: Any, kwargs: Any) -> object:
         """Also raises TypeError for arguments that the task does not take, which would fail in every attempt."""
         bound = _bind_arguments(task, args, kwargs)
         bound.apply_defaults()
@@ -273,12 +276,23 @@ class Backend(BaseTaskBackend):
                 _LOG.warning("%s.", error)
         return tenant
 
-    def _job_type(self, path: str, queue: str) -> JobType[Any]:
+    def _job_type(self, task: Task[..., Any]) -> JobType[Any]:
+        path, queue = task.module_path, task.queue_name
         if (path, queue) not in self._job_types:
-            name = path.encode()[-NAME_BYTES_MAX:].decode(errors="ignore")  # The payload has the full path.
-            options = {"keep": self.options["keep"], **self.options["tasks"].get(path, {})}
-            self._job_types[path, queue] = JobType(name, dict, queue=queue, **options)
+            self._job_types[path, queue] = self._new_job_type(path, queue, getattr(task, "defaults", {}))
         return self._job_types[path, queue]
+
+    def _new_job_type(self, path: str, queue: str, defaults: dict[str, Any]) -> JobType[Any]:
+        name = path.encode()[-NAME_BYTES_MAX:].decode(errors="ignore")  # The payload has the full path.
+        options = {"keep": self.options["keep"], **defaults, **self.options["tasks"].get(path, {})}
+        return JobType(name, dict, queue=queue, **options)
+
+    def _await_publish(self, key: Key) -> None:
+        """Returns once the broker has the task of a result. Raises an error if it does not get it."""
+        _transactions.check_committed(key)
+        if self.options["outbox"]:
+            self.client._await_relay(key)
+            _transactions.check_not_rejected(self._connection, key)
 
     def _send(self, queue: str, message: service_pb2.NewMessage) -> Wait:
         try:
@@ -298,7 +312,7 @@ class Backend(BaseTaskBackend):
 
         return wait
 
-    def get_result(self, result_id: str) -> TaskResult:
+    def get_result(self, result_id: str) -> TaskResult[Any]:
         """Returns the state of a task, without its arguments and with only its last error."""
         if not self.supports_get_result:
             raise NotImplementedError(f"TASKS[{self.alias!r}] keeps no results, because its option keep is 0")
@@ -311,7 +325,7 @@ class Backend(BaseTaskBackend):
             raise TaskResultDoesNotExist(result_id)
         status = self._lookup(task.queue_name, key, tenant)
         if status is None and self.options["outbox"]:
-            row = _transactions.find_in_outbox(self._connection, task.queue_name, key, tenant)
+            row = _transactions.find_in_outbox(self._connection, Key(task.queue_name, key, tenant))
             if row is None or row.rejection:  # The relay may just have published a row with this key.
                 status = self._lookup(task.queue_name, key, tenant)
             if row and status is None:
@@ -320,8 +334,10 @@ class Backend(BaseTaskBackend):
             raise TaskResultDoesNotExist(result_id)
         return _results.of_status(task, result_id, status)
 
-    async def aget_result(self, result_id: str) -> TaskResult:
-        result: TaskResult = await sync_to_async(self.get_result, thread_sensitive=self.options["outbox"])(result_id)
+    async def aget_result(self, result_id: str) -> TaskResult[Any]:
+        result: TaskResult[Any] = await sync_to_async(self.get_result, thread_sensitive=self.options["outbox"])(
+            result_id
+        )
         return result
 
     def _lookup(self, queue: str, key: str, tenant: str) -> Status | None:
@@ -336,7 +352,7 @@ class Backend(BaseTaskBackend):
             raise
         return None if status.state == "UNKNOWN" else status
 
-    def _find(self, digest: str) -> Task | None:
+    def _find(self, digest: str) -> Task[..., Any] | None:
         for task in list(_tasks.values()):
             for queue in self.queues:
                 if _results.digest(task, queue) == digest:
@@ -375,7 +391,7 @@ class Backend(BaseTaskBackend):
         job._effects.on_outcome = partial(self._report, result)
         return _attempts.run(result, job, partial(self._wrap, task))
 
-    def _report(self, result: TaskResult | None, job: Job, outcome: Outcome) -> None:
+    def _report(self, result: TaskResult[Any] | None, job: Job, outcome: Outcome) -> None:
         self._enter_thread()
         try:
             if result:
@@ -385,21 +401,25 @@ class Backend(BaseTaskBackend):
         finally:
             _transactions.close_old_connections()
 
-    def _wrap(self, task: Task, call: Handler) -> Handler:
-        """Adds the middleware, and the attempt limit and timeout from the option ``tasks``."""
+    def _wrap(self, task: Task[..., Any], call: Handler) -> Handler:
+        """Adds the middleware, and the limits of the task's job type."""
 
         def limited(job: Job) -> object:
-            self._job_type(task.module_path, job.queue)._apply_limits(job)
+            self._job_type(task)._apply_limits(job)
             return call(job)
 
         return _middleware.wrap(limited, self._middleware, self._headers)
 
 
-def _bind_arguments(task: Task, args: Any, kwargs: Any) -> inspect.BoundArguments:
+default_task_backend = cast(Backend, tasks.default_task_backend)
+"""Django's ``default_task_backend``, with the type `Backend`."""
+
+
+def _bind_arguments(task: Task[..., Any], args: Any, kwargs: Any) -> inspect.BoundArguments:
     return inspect.signature(task.func).bind(*[None] * task.takes_context, *args, **kwargs)
 
 
-def _import_task(path: str) -> Task:
+def _import_task(path: str) -> Task[..., Any]:
     """Declines the job if this release does not have its task."""
     if path not in _tasks:
         try:

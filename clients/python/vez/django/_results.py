@@ -8,9 +8,11 @@ from __future__ import annotations
 
 import hashlib
 import re
+from collections.abc import Callable
 from dataclasses import dataclass
 from datetime import datetime
-from typing import Any, cast
+from functools import partial
+from typing import TYPE_CHECKING, Any, Generic, TypeVar
 from uuid import UUID
 
 from asgiref.sync import sync_to_async
@@ -23,6 +25,12 @@ from django.utils import timezone
 from .._client import CancelResult
 from .._errors import VezError
 from .._status import Counts, Status
+from ._transactions import Key
+
+if TYPE_CHECKING:
+    from ._tasks import Task
+
+_R = TypeVar("_R")
 
 _HASH_LENGTH = 8
 KEY_LENGTH = 16
@@ -37,7 +45,7 @@ _STATUS = {
 
 
 @dataclass(frozen=True, kw_only=True)
-class TaskResult(tasks.TaskResult):
+class TaskResult(tasks.TaskResult, Generic[_R]):
     """Django's result, with progress and cancellation.
 
     Attributes:
@@ -48,6 +56,12 @@ class TaskResult(tasks.TaskResult):
     progress: Any = None
     counts: Counts | None = None
 
+    if TYPE_CHECKING:
+        task: Task[..., _R]
+
+        @property
+        def return_value(self) -> _R: ...
+
     def refresh(self) -> None:
         self._copy(self.task.get_backend().get_result(self.id))
 
@@ -55,15 +69,28 @@ class TaskResult(tasks.TaskResult):
         self._copy(await self.task.get_backend().aget_result(self.id))
 
     def cancel(self) -> CancelResult:
-        """Cancels the task, schedule or batch, as `vez.Client.cancel` does. A cancelled task is ``FAILED``."""
-        _, key, tenant = decode_id(self.id)
-        return cast(CancelResult, self.task.get_backend().client.cancel(self.task.queue_name, key, tenant=tenant))
+        """Cancels the task, schedule or batch, as `vez.Client.cancel` does. A cancelled task is ``FAILED``.
+
+        With the outbox, it first waits for the relay, and raises VezError if the relay does not publish the task.
+        Raises TransactionManagementError if the task still waits for the commit of the current transaction.
+        """
+        return self._prepare_cancel()()
 
     async def acancel(self) -> CancelResult:
         """See `cancel`."""
-        return cast(CancelResult, await sync_to_async(self.cancel, thread_sensitive=False)())
+        cancel = await sync_to_async(self._prepare_cancel)()
+        uses_database = self.task.get_backend().options["outbox"]
+        result: CancelResult = await sync_to_async(cancel, thread_sensitive=uses_database)()
+        return result
 
-    def _copy(self, other: TaskResult) -> None:
+    def _prepare_cancel(self) -> Callable[[], CancelResult]:
+        """Waits until the task is published. It must run in the thread that has the caller's transaction."""
+        _, key, tenant = decode_id(self.id)
+        backend, queue = self.task.get_backend(), self.task.queue_name
+        backend._await_publish(Key(queue, key, tenant))
+        return partial(backend.client.cancel, queue, key, tenant=tenant)
+
+    def _copy(self, other: TaskResult[Any]) -> None:
         self._update(**{name: getattr(other, name) for name in {*TASK_REFRESH_ATTRS, "progress", "counts"}})
 
     def _update(self, **fields: Any) -> None:
@@ -71,7 +98,7 @@ class TaskResult(tasks.TaskResult):
             object.__setattr__(self, name, value)
 
 
-def create(task: tasks.Task, result_id: str, **fields: Any) -> TaskResult:
+def create(task: tasks.Task, result_id: str, **fields: Any) -> TaskResult[Any]:
     """Returns the result of a task that is ready to run, with some fields replaced."""
     unknown = dict.fromkeys(["enqueued_at", "started_at", "last_attempted_at", "finished_at"])
     empty = {"status": TaskResultStatus.READY, "args": [], "kwargs": {}, "errors": [], "worker_ids": []}
@@ -80,7 +107,7 @@ def create(task: tasks.Task, result_id: str, **fields: Any) -> TaskResult:
     return result
 
 
-def of_status(task: tasks.Task, result_id: str, status: Status) -> TaskResult:
+def of_status(task: tasks.Task, result_id: str, status: Status) -> TaskResult[Any]:
     """Converts the answer to a lookup."""
     run = envelope(status.result or status.progress)
     state = _STATUS.get(status.state, TaskResultStatus.READY)
@@ -103,7 +130,7 @@ def of_status(task: tasks.Task, result_id: str, status: Status) -> TaskResult:
     return result
 
 
-def of_outbox_row(task: tasks.Task, result_id: str, rejection: str | None) -> TaskResult:
+def of_outbox_row(task: tasks.Task, result_id: str, rejection: str | None) -> TaskResult[Any]:
     """Returns the result of a task that is still in the outbox."""
     if rejection is None:
         return create(task, result_id)

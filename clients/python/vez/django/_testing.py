@@ -49,7 +49,7 @@ class TestBackend(Backend):
         """A stand-in with ``publish``, ``publish_all``, ``batch``, ``lookup`` and ``cancel``."""
         return _InlineClient(self)
 
-    def _begin(self, task: Task, args: Any, kwargs: Any) -> tuple[TaskResult, None]:
+    def _begin(self, task: Task[..., Any], args: Any, kwargs: Any) -> tuple[TaskResult[Any], None]:
         result, message = self._encode(task, args, kwargs)
         run = _Run(self)
         published = run.add(task.queue_name, message)
