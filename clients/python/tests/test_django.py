@@ -178,7 +178,14 @@ def test_logs_a_failing_receiver(tasks, caplog):
 
 
 def test_invalid_arguments_are_not_enqueued(tasks):
-    for arguments, text in [([1], "missing a required"), ([1, 2, 0.5], "names the tenant"), ([1, {2}], "Unsupported")]:
+    for arguments, text in [
+        ([1], "missing a required"),
+        ([1, 2, 0.5], "names the tenant"),
+        ([1, {2}], "^b must be JSON-serializable"),
+        ([1, [b"2"]], r"^b\[0\] must be JSON-serializable"),
+        ([1, {2: 2}], "^key in b must be str"),
+        ([range(2), 1], "^a must be JSON-serializable"),
+    ]:
         with pytest.raises(TypeError, match=text):
             tasks(add).enqueue(*arguments)
 

@@ -4,12 +4,14 @@ import functools
 import math
 import re
 import sys
+from collections.abc import Iterable
 from dataclasses import dataclass, replace
 from datetime import datetime, timezone
 from decimal import Decimal
 from pathlib import Path
-from typing import Annotated, Any
+from typing import Annotated, Any, Optional
 from uuid import UUID
+from zoneinfo import ZoneInfo
 
 import pydantic
 import pytest
@@ -27,12 +29,44 @@ class Invoice:
     amounts: dict[str, Decimal]
 
 
+@dataclass
+class Point:
+    x: int
+
+
 class Mail(TypedDict):
     to: str
 
 
 class Model(pydantic.BaseModel):
     any_value: Any = pydantic.Field(alias="anyValue")
+
+
+class Lossy(pydantic.BaseModel):
+    user_id: int = pydantic.Field(0, serialization_alias="userId")
+    dry_run: bool = pydantic.Field(False, exclude=True)
+    cents: Annotated[int, pydantic.AfterValidator(lambda euros: euros * 100)] = 0
+    _token: Optional[str] = None
+
+    def with_token(self):
+        self._token = "a"
+        return self
+
+
+class Special(Lossy):
+    reason: str
+
+
+class Lenient(pydantic.BaseModel):
+    at: datetime
+    name: Annotated[str, pydantic.AfterValidator(lambda name: name.strip())]
+    ids: set[int]
+    serial: Annotated[int, pydantic.PlainSerializer(lambda serial: f"{serial}", when_used="json")]
+
+    @pydantic.model_validator(mode="before")
+    @classmethod
+    def upgrade(cls, fields):
+        return {"name": "", **fields}
 
 
 INVOICE = Invoice(datetime(2026, 1, 2, tzinfo=timezone.utc), UUID(int=1), {"net": Decimal("19.90")})
@@ -71,13 +105,33 @@ def test_payload_and_result_are_portable_json(client, queue):
     [
         (Mail, {}, "to (missing)"),
         (Mail, {"to": 5}, "to (string_type)"),
-        (Mail, {"to": "a", "ccc": "b"}, "unknown field ccc"),
+        (Mail, {"to": "a", "ccc": "b"}, "payload.ccc would be lost"),
         (Model, {"anyValue": 1, "ccc": "b"}, "Pass Model(...)"),
         (list[Invoice], [{**INVOICE_JSON, "ccc": "b"}], "Pass Invoice(...)"),
         (Invoice, "text", "invalid payload"),
         (Invoice, replace(INVOICE, at=datetime(2026, 1, 2)), "naive datetime"),
         (Model, Model(anyValue=[math.nan]), "not finite"),
         (pydantic.SecretStr, pydantic.SecretStr("a"), "asterisks"),
+        (Lossy, Lossy(user_id=7), "payload.user_id would arrive with another value"),
+        (Lossy, Lossy(dry_run=True), "payload.dry_run would arrive with another value"),
+        (Lossy, Lossy(cents=5), "payload.cents would arrive with another value"),
+        (Lossy, Lossy().with_token(), "payload._token would be lost"),
+        (
+            list[Lossy],
+            [Special(reason="a")],
+            "payload.0 has the type Special, but would arrive as Lossy, without reason",
+        ),
+        (
+            Model,
+            Model(anyValue={"a": INVOICE.at}),
+            "payload.any_value.a has the type datetime, but would arrive as str",
+        ),
+        (Model, Model(anyValue={1}), "payload.any_value has the type set"),
+        (Model, Model(anyValue={1: 1}), "payload.any_value.1 would be lost"),
+        (Mail, {"to": "\ud83d"}, "payload.to must be valid Unicode"),
+        (list[float], [2**53 + 1], "payload.0 has the type int"),
+        (Iterable[int], [1], "Use a list"),
+        (dict, {"a": [INVOICE_JSON, Point(1)]}, "payload.a.1 has the type Point, but would arrive as dict"),
         (dict, [], "payload must be a mapping"),
         (dict, {"at": INVOICE.at}, "payload['at']"),
     ],
@@ -95,6 +149,32 @@ def test_invalid_payload_is_declined_without_its_values(name, payload):
     nack = _handler.run(vez.route(bill.handler(echo), ping.handler(echo)), job)._settlement()
     assert nack.HasField("decline") and not nack.decline.unknown_type
     assert nack.error.startswith("invalid payload") and "s3cret" not in str(nack)
+
+
+def test_validators_sets_and_time_zones_are_not_taken_for_changes():
+    job_type = vez.JobType("t", Lenient, queue="q")
+    repeated_hour = datetime(2026, 10, 25, 2, 30, fold=1, tzinfo=ZoneInfo("Europe/Berlin"))
+    own = job_type.message(Lenient(at=repeated_hour, ids={1, 9}, serial=2**64))
+    fields = {"at": "2026-10-25T01:30:00.000Z", "name": " ", "ids": [9, 1], "serial": str(2**64)}
+    for message in (own, vez.Message("q", fields, type="t")):
+        got = testing.run(job_type.handler(echo), message).result
+        assert (got.at.timestamp(), got.name, got.ids, got.serial) == (repeated_hour.timestamp(), "", {1, 9}, 2**64)
+
+
+# The rules that all languages share are in clients/conformance/payloads.txt.
+@pytest.mark.parametrize(
+    ("kind", "encoded", "text"),
+    [
+        (dict, '{"a": [NaN]}', "payload.a.0 is not finite"),
+        (dict, '{"a": 0.12345678901234567891}', "payload.a would be rounded"),
+        (dict, '{"a": 1, "a": 2}', "payload.a occurs twice"),
+        (set[int], "[1, 1]", "payload has duplicates"),
+        (dict[str, int], '{"s3cret": true}', "payload.* must not be a boolean"),
+    ],
+)
+def test_worker_declines_what_would_be_converted(kind, encoded, text):
+    with pytest.raises(AssertionError, match=re.escape(text)):
+        testing.run(vez.JobType("t", kind, queue="q").handler(echo), vez.Message("q", encoded, type="t"))
 
 
 def test_error_of_a_validator_declines_the_job():

@@ -73,7 +73,7 @@ class JobType(Generic[_Payload]):
     def message(self, payload: _Payload, **options: Unpack[MessageOptions]) -> Message:
         """Returns a message of this type. Its options replace the defaults, except that headers and limits are merged.
 
-        Raises TypeError or ValueError for an invalid option, or a payload that a worker could not decode.
+        Raises TypeError or ValueError for an invalid option, or a payload that would not arrive exactly.
         """
         return self._build(self._codec.encode(payload), options)
 

@@ -33,6 +33,7 @@ from .._job_type import JobType
 from .._message import NAME_BYTES_MAX, Message
 from .._middleware import Middleware
 from .._outcomes import Outcome, OutcomeHook
+from .._payloads import to_plain_json
 from .._proto import service_pb2
 from .._status import Status
 from . import _attempts, _results, _transactions
@@ -261,6 +262,8 @@ class Backend(BaseTaskBackend):
             options["at"] = task.run_after.astimezone()
         if request := options.get("idempotency_key"):  # A repeated request gets the same result ID.
             options.setdefault("unique_key", hashlib.sha256(str(request).encode()).hexdigest()[: 2 * KEY_LENGTH])
+        for name, value in _bind_arguments(task, args, kwargs).arguments.items():
+            to_plain_json(name, value)  # normalize_json would turn bytes into a string, for example.
         return {"task": task.module_path, "args": normalize_json(args), "kwargs": normalize_json(kwargs)}, options
 
     def _tenant(self, task: Task[..., Any], args: Any, kwargs: Any) -> object:
