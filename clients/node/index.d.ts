@@ -219,8 +219,8 @@ export interface JobTypeOptions<Input = unknown, Output = Input> extends Omit<
   queue: string;
 
   /**
-   * Validates the payload as decoded from JSON, so it must restore values such as a Date from strings. Without a schema,
-   * the payload must be plain JSON, and only the compiler checks its shape.
+   * `message` sends the schema's output, and fails unless the schema restores exactly that from its JSON, such as a Date
+   * from a string. Without a schema, the payload must be plain JSON, and only the compiler checks its shape.
    */
   schema?: Schema<Input, Output>;
 

@@ -3,6 +3,7 @@
 
 const { dispatcher } = require('./job-router.js');
 const { INHERITED, Message, OPTIONS, checkOptions, labelAsJson } = require('./message.js');
+const exact = require('./payload.js');
 const { LIMITS, singleAttemptTypes } = require('./type-limits.js');
 const validate = require('./validate.js');
 const { Decline } = require('./verdicts.js');
@@ -18,8 +19,19 @@ const describeIssue = ({ path = [], expected, code }) => {
   return typeof rule === 'string' ? `${field} (${rule})` : field;
 };
 
-/** Returns the schema's output for a decoded payload, or throws an `Invalid` error. */
-const parse = (name, schema, value, Invalid) => {
+/** Runs a check, and reports an inexact value as an `Invalid` error. */
+const naming = (name, Invalid, check) => {
+  try {
+    return check();
+  } catch (error) {
+    throw error instanceof exact.Inexact
+      ? new Invalid(`invalid payload for job type ${name}: ${error.message}`)
+      : error;
+  }
+};
+
+/** Returns the schema's output, or throws an `Invalid` error. */
+const parse = (name, schema, value, Invalid, source = ', as decoded from JSON') => {
   let result;
   try {
     result = schema['~standard'].validate(value);
@@ -32,11 +44,22 @@ const parse = (name, schema, value, Invalid) => {
   }
   if (result.issues) {
     const issues = Array.from(result.issues).slice(0, ISSUES_SHOWN).map(describeIssue).join(', ');
-    const error = new Invalid(`invalid payload for job type ${name}, as decoded from JSON: ${issues}`);
+    const error = new Invalid(`invalid payload for job type ${name}${source}: ${issues}`);
     throw Object.defineProperty(error, 'issues', { value: result.issues }); // Not enumerable, so it is not logged.
   }
+  naming(name, Invalid, () => exact.checkCoercion(value, result.value));
   return result.value;
 };
+
+/** Returns the JSON of the schema's output, from which a handler gets the same values. */
+const encode = (name, schema, payload) =>
+  naming(name, TypeError, () => {
+    const sent = schema ? parse(name, schema, payload, TypeError, '') : payload;
+    const text = exact.stringify(sent);
+    const decoded = exact.parse(text, Boolean(schema));
+    exact.compare(sent, schema ? parse(name, schema, decoded, TypeError) : decoded);
+    return Buffer.from(text);
+  });
 
 /** Returns a message's options on top of its type's defaults. */
 const merge = (defaults, own) => {
@@ -105,11 +128,7 @@ const jobType = (name, definition, ...rest) => {
 
   const message = (payload, options = {}, ...extra) => {
     validate.noMore('message(payload, options)', extra);
-    const encoded = validate.json('payload', payload, Infinity, !schema);
-    if (schema) {
-      parse(name, schema, JSON.parse(encoded), TypeError);
-    }
-    const built = new Message(queue, encoded, merge(defaults, options));
+    const built = new Message(queue, encode(name, schema, payload), merge(defaults, options));
     const inherited = Object.keys(defaults).filter((field) => options[field] === undefined);
     INHERITED.set(built, inherited);
     return built;
@@ -120,7 +139,7 @@ const jobType = (name, definition, ...rest) => {
     validate.handler(work, ['job', 'payload']);
     const typed = (job) => {
       job.isLastAttempt = job[LIMITS].restrict(limits) || job.isLastAttempt;
-      const payload = schema ? parse(name, schema, job.json(), Decline) : job.json();
+      const payload = schema ? parse(name, schema, exact.decode(job.payload, true), Decline) : job.json();
       if (work.length === 1 && validate.isObject(payload)) {
         guardPayloadFields(job, payload);
       }

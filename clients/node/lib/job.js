@@ -3,10 +3,11 @@
 
 const { awaitResult } = require('./handler-result.js');
 const { addHeaders, encode, encodeFollowUp, messageOf, within } = require('./message.js');
+const { decode } = require('./payload.js');
 const { inject } = require('./telemetry.js');
 const { LIMITS } = require('./type-limits.js');
 const validate = require('./validate.js');
-const { Decline, Permanent } = require('./verdicts.js');
+const { Permanent } = require('./verdicts.js');
 
 const { show } = validate;
 
@@ -14,8 +15,6 @@ const { show } = validate;
 const MESSAGES_MAX = 1_024;
 const PROGRESS_BYTES_MAX = 1_024;
 const RESULT_BYTES_MAX = 65_536;
-
-const UTF8 = new TextDecoder('utf-8', { fatal: true });
 
 /** The reason of a job's stop signal. */
 class Stopped extends Error {
@@ -236,13 +235,7 @@ const jobOf = (delivery, controller, effects, limits) => {
   };
 
   const job = new Job(delivery, limits, state, {
-    json() {
-      try {
-        return JSON.parse(UTF8.decode(payload));
-      } catch {
-        throw new Decline('invalid payload: cannot decode the payload as JSON'); // The parser's error quotes it.
-      }
-    },
+    json: () => decode(payload),
     chain,
     batch(message, fill, options, ...rest) {
       const followUp = checked(() => {

@@ -94,7 +94,7 @@ const record = (field, value, sizeMax, convert) => {
 };
 
 /** Rejects what JSON.stringify would silently turn into null or {}, or omit. Properties may be undefined. */
-const lossless = (field, isPlain) =>
+const lossless = (field) =>
   function (key, value) {
     const isInvalidDate = value === null && types.isDate(this[key]);
     const isContainer = value === null || Array.isArray(value) || isObject(value);
@@ -102,20 +102,15 @@ const lossless = (field, isPlain) =>
     if (isInvalidDate || !(isContainer || isScalar || (value === undefined && key !== ''))) {
       fail(key ? `${key.slice(0, 60)} in the ${field}` : field, 'a value that JSON can represent', this[key]);
     }
-    if (isPlain && typeof this[key]?.toJSON === 'function') {
-      const what = `${key.slice(0, 60) || 'it'} is a ${this[key].constructor?.name}`;
-      throw new TypeError(`${field} must be plain JSON, but ${what}. Give the job type a schema that restores it`);
-    }
     return value;
   };
 
-/** isPlain: also rejects values such as a Date, which would be decoded as another type. */
-const json = (field, value, bytesMax = Infinity, isPlain = false) => {
+const json = (field, value, bytesMax = Infinity) => {
   let encoded;
   try {
     encoded = isBinary(value)
       ? fail(field, 'a value that JSON can represent', value)
-      : Buffer.from(JSON.stringify(value, lossless(field, isPlain)));
+      : Buffer.from(JSON.stringify(value, lossless(field)));
   } catch (cause) {
     const isOwn = `${cause?.message}`.includes(`${field} must be `);
     throw isOwn ? cause : new TypeError(`${field} must be serializable as JSON: ${cause}`, { cause });

@@ -36,6 +36,62 @@ describe('a job type', () => {
     assert.equal((await run(sms.handler(echo), sms.message('text'))).result, 'text');
   });
 
+  // The rules that all languages share are in clients/conformance/payloads.txt.
+  const typeOf = (v) => jobType('t', { queue: 'q', schema: v && z.object({ v }) });
+  const sent = (v, value) => createJob(typeOf(v).message({ v: value })).payload.toString();
+  const received = async (v, json) =>
+    (await run(typeOf(v).handler(echo), new Message('q', `{"v":${json}}`, { type: 't' }))).result.v;
+
+  it("sends the schema's output", () => {
+    assert.equal(sent(z.object({ id: z.number() }), { id: 1, passwordHash: 'x' }), '{"v":{"id":1}}');
+    assert.equal(sent(z.string().trim(), ' a '), '{"v":"a"}');
+    assert.equal(sent(z.number().default(3)), '{"v":3}');
+    assert.equal(sent(z.coerce.bigint().array(), [1n, 2n ** 64n]), '{"v":[1,18446744073709551616]}');
+    assert.equal(sent(undefined, { a: undefined, b: -0 }), '{"v":{"b":0}}');
+  });
+
+  it('rejects a payload that would change, and names the field', () => {
+    const circular = [];
+    circular.push(circular);
+    for (const [v, value, text] of [
+      [z.number().transform((euros) => euros * 100), 5, /payload.v changes when the worker parses it again/],
+      [z.string().transform((text) => text.length), 'a', /payload.v \(expected string/],
+      [z.coerce.date(), null, /payload.v must be an RFC 3339 time/],
+      [z.any(), [new Date()], /payload.v.0 is a Date, but would arrive as string/],
+      [z.set(z.number()), new Set([1]), /payload.v must be a value that JSON can represent, but is Set/],
+      [z.number(), 2 ** 60, /payload.v \(expected number/],
+      [z.string(), '\ud83d', /payload.v must be valid Unicode/],
+      [undefined, [undefined], /payload.v.0 must be a value/],
+      [undefined, { a: NaN }, /payload.v.a must be a value/],
+      [undefined, new Date(NaN), /payload.v must be a value/],
+      [undefined, 1n, /payload.v is a bigint/],
+      [undefined, new (class User {})(), /payload.v is a User/],
+      [undefined, circular, /circular/],
+    ]) {
+      assert.throws(() => sent(v, value), { name: 'TypeError', message: text });
+    }
+  });
+
+  it('declines what would be rounded or wrongly coerced, but allows transformations', async () => {
+    for (const [v, json] of [
+      [undefined, '9007199254740993'],
+      [z.number(), '9007199254740993'],
+      [z.coerce.number(), '9007199254740993'],
+      [z.coerce.number(), 'null'],
+      [z.coerce.number(), '""'],
+      [z.coerce.bigint(), 'true'],
+      [z.coerce.boolean(), '"false"'],
+      [z.coerce.string(), 'null'],
+      [z.coerce.string(), '{}'],
+      [z.coerce.date(), 'null'],
+    ]) {
+      await assert.rejects(received(v, json), /declined.*payload\.v /, json);
+    }
+    const seconds = z.number().transform((value) => new Date(value * 1_000));
+    assert.deepEqual(await received(seconds, '1'), new Date(1_000));
+    assert.equal(await received(z.coerce.number(), '"19.90"'), 19.9);
+  });
+
   it('does not apply its default keepMs to a schedule', async (t) => {
     const client = clientOf(t);
     const kept = jobType('kept', { queue: await createQueue(), keepMs: 60_000 });
