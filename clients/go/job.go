@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"time"
 
+	"example.com/vez/internal/exact"
 	proto "example.com/vez/vezpb"
 )
 
@@ -141,14 +142,14 @@ func jobOf(delivery *proto.Delivery) *Job {
 	}
 }
 
-// JSON decodes the payload into the value that target points to. If the payload does not fit, the error is [Decline], because
-// a newer release may be able to decode it.
+// JSON decodes the payload into the value that target points to, by the rules of [JobType]. If the payload does not fit, the
+// error is [Decline], because a newer release may be able to decode it.
 func (j *Job) JSON(target any) error {
-	err := json.Unmarshal(j.Payload, target)
+	err := exact.Unmarshal(j.Payload, target)
 	if noPointer := (*json.InvalidUnmarshalError)(nil); err == nil || errors.As(err, &noPointer) {
 		return err // The message is not at fault.
 	}
-	return Decline(fmt.Errorf("cannot decode the payload as JSON: %s", withoutValues(err)))
+	return Decline(fmt.Errorf("cannot decode the payload as JSON: %w", err))
 }
 
 // StopReason returns why the handler's context has ended, or "" while the job may continue.

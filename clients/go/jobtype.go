@@ -2,7 +2,6 @@ package vez
 
 import (
 	"bytes"
-	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -12,13 +11,17 @@ import (
 	"slices"
 	"sync"
 	"time"
+
+	"example.com/vez/internal/exact"
 )
 
 // JobType defines a kind of job whose payload is a T, encoded with encoding/json. Producers and workers share the definition.
 //
-// Unknown fields are ignored, and missing fields keep their zero values. To reject such payloads, give T the method
-// Validate() error, which both [JobType.Message] and [JobType.Handler] call. Its error is logged and stored, so it should
-// not quote the payload.
+// A payload arrives exactly, or is rejected with the name of a field. A field is required unless it is a pointer or has
+// omitempty or omitzero. Unknown fields are ignored, and nil slices and maps are sent as empty ones.
+//
+// To check values, give T the method Validate() error, which both [JobType.Message] and [JobType.Handler] call. Its error is
+// logged and stored, so it should not quote the payload.
 type JobType[T any] struct {
 	// Name has 1 to 128 bytes, without whitespace, control characters or brackets.
 	Name string
@@ -41,7 +44,9 @@ type JobType[T any] struct {
 func (t JobType[T]) Message(payload T, options ...Option) Message {
 	encoded, err := toJSON("payload", &payload, math.MaxInt)
 	if err == nil {
-		_, err = t.decode(encoded)
+		_, err = t.decode(encoded, &payload)
+	} else if named := exact.FindUnsupported(&payload); named != nil {
+		err = invalid("invalid payload for %T: %v", payload, named)
 	}
 	message := NewMessage(t.Queue, json.RawMessage(encoded), options...)
 	message.jobType, message.defaults, message.err = t.Name, slices.Clone(t.Defaults), firstError(t.check(), err)
@@ -58,7 +63,7 @@ func (t JobType[T]) Handler(handler func(ctx context.Context, job *Job, payload 
 	}
 	run := func(ctx context.Context, job *Job) error {
 		job.own().hasKnownType.Store(true)
-		payload, err := t.decode(job.Payload)
+		payload, err := t.decode(job.Payload, nil)
 		if err != nil {
 			return Decline(err)
 		}
@@ -117,16 +122,19 @@ func (t JobType[T]) check() error {
 	return firstError(Type(t.Name).apply(defaults), checkUnit("Timeout", t.Timeout), checkDuration("Timeout", t.Timeout))
 }
 
-func (t JobType[T]) decode(encoded []byte) (payload T, err error) {
-	if err := json.Unmarshal(encoded, &payload); err != nil {
-		return payload, invalid("invalid payload for %T: %s", payload, withoutValues(err))
-	}
-	kind := reflect.TypeFor[T]().Kind()
-	if kind != reflect.Slice && kind != reflect.Map && string(bytes.TrimSpace(encoded)) == "null" {
+// decode also compares the result with the producer's payload, unless that is nil.
+func (t JobType[T]) decode(encoded []byte, given *T) (payload T, err error) {
+	if string(bytes.TrimSpace(encoded)) == "null" {
 		return payload, invalid("invalid payload for %T: it must not be null", payload)
 	}
+	if err = exact.Unmarshal(encoded, &payload); err == nil && given != nil {
+		err = exact.Compare(given, &payload)
+	}
+	if err != nil {
+		return payload, invalid("invalid payload for %T: %v", payload, err)
+	}
 	var receiver any = &payload
-	if kind == reflect.Pointer {
+	if reflect.TypeFor[T]().Kind() == reflect.Pointer {
 		receiver = payload
 	}
 	if validator, ok := receiver.(interface{ Validate() error }); ok {
@@ -137,14 +145,4 @@ func (t JobType[T]) decode(encoded []byte) (payload T, err error) {
 		}
 	}
 	return payload, nil
-}
-
-// withoutValues describes an error of json.Unmarshal, whose own text may quote the payload.
-func withoutValues(err error) string {
-	if syntax := (*json.SyntaxError)(nil); errors.As(err, &syntax) {
-		return fmt.Sprintf("malformed JSON at byte %d", syntax.Offset)
-	} else if mismatch := (*json.UnmarshalTypeError)(nil); errors.As(err, &mismatch) {
-		return fmt.Sprintf("%s must be of type %s", cmp.Or(mismatch.Field, "the value"), mismatch.Type)
-	}
-	return fmt.Sprintf("a field has an invalid format (%T)", err)
 }

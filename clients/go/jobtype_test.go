@@ -17,8 +17,8 @@ import (
 
 type mail struct {
 	To     string    `json:"to"`
-	At     time.Time `json:"at"`
-	Copies int8      `json:"copies"`
+	At     time.Time `json:"at,omitempty"`
+	Copies int8      `json:"copies,omitempty"`
 }
 
 func (m *mail) Validate() error {

@@ -12,6 +12,7 @@ import (
 	"time"
 	"unicode/utf8"
 
+	"example.com/vez/internal/exact"
 	proto "example.com/vez/vezpb"
 )
 
@@ -173,7 +174,7 @@ func randomText() string {
 }
 
 func toJSON(field string, value any, bytesMax int) ([]byte, error) {
-	encoded, err := json.Marshal(value)
+	encoded, err := exact.Marshal(value)
 	switch {
 	case err != nil:
 		return nil, invalid("%s: cannot encode a %T as JSON: %v", field, value, err)
