@@ -10,7 +10,7 @@ import java.lang.annotation.Target;
  * Makes a class the payload of a job type, for {@link Message#of(Object)} and {@link
  * JobHandler#of}.
  *
- * <p>The payload is JSON, which the producer and the worker both validate by decoding it. Each
+ * <p>The payload is JSON, and arrives exactly or is rejected with the name of a field. Each
  * component of a record is required, unless it is an {@code Optional} or has a {@code Nullable}
  * annotation that is retained at run time, such as JSpecify's.
  */

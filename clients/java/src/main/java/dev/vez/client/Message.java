@@ -355,11 +355,7 @@ public final class Message {
       }
       encoded.setPayload(Payloads.encode("payload", json, codec));
       if (type != null) {
-        try {
-          var unused = Payloads.decode(encoded.getPayload().toByteArray(), json.getClass(), codec);
-        } catch (Decline e) {
-          throw new IllegalArgumentException("Invalid payload: " + e.getMessage(), e);
-        }
+        Payloads.checkRoundTrip(json, encoded.getPayload(), codec);
       }
     }
     return encoded.build();

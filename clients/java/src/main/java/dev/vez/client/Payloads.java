@@ -2,6 +2,13 @@ package dev.vez.client;
 
 import com.google.protobuf.ByteString;
 import dev.vez.client.internal.Arguments;
+import dev.vez.client.internal.Coercions;
+import dev.vez.client.internal.Inexact;
+import dev.vez.client.internal.RoundTrip;
+import java.lang.reflect.AnnotatedArrayType;
+import java.lang.reflect.AnnotatedElement;
+import java.lang.reflect.AnnotatedParameterizedType;
+import java.lang.reflect.AnnotatedType;
 import java.lang.reflect.RecordComponent;
 import java.util.Arrays;
 import java.util.Collection;
@@ -10,7 +17,6 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Encodes, decodes and validates payloads and other JSON values. */
@@ -57,17 +63,48 @@ final class Payloads {
   static <T> Optional<T> decodeOptional(
       String name, ByteString json, Class<T> type, JsonCodec codec) {
     try {
-      return Optional.ofNullable(json.isEmpty() ? null : codec.decode(json.toByteArray(), type));
+      return Optional.ofNullable(json.isEmpty() ? null : exactly(json.toByteArray(), type, codec));
     } catch (Exception e) {
       throw new IllegalArgumentException(
           "cannot decode the " + name + " as " + type.getName() + ": " + e.getMessage(), e);
     }
   }
 
+  /** Rejects a typed payload unless a handler would get the same values from its JSON. */
+  static void checkRoundTrip(Object payload, ByteString json, JsonCodec codec) {
+    try {
+      RoundTrip.check(payload, decode(json.toByteArray(), payload.getClass(), codec));
+    } catch (Decline | Inexact e) {
+      throw new IllegalArgumentException("Invalid payload: " + e.getMessage(), e);
+    }
+  }
+
+  /** Decodes a value, and throws {@link Inexact} if the codec has converted a part of it. */
+  private static <T> @Nullable T exactly(byte[] json, Class<T> type, JsonCodec codec)
+      throws Exception {
+    T value;
+    try {
+      value = codec.decode(json, type);
+    } catch (Exception e) {
+      Coercions.checkKeys(json);
+      throw e;
+    }
+    if (value != null) {
+      byte[] echo;
+      try {
+        echo = codec.encode(value);
+      } catch (Exception onlyDecodable) {
+        return value;
+      }
+      Coercions.check(json, echo, value, type.isAnnotationPresent(JobType.class));
+    }
+    return value;
+  }
+
   /** See {@link Job#json}. Errors name fields, but never contain their values. */
   static <T> T decode(byte[] json, Class<T> type, JsonCodec codec) {
     try {
-      T value = codec.decode(json, type);
+      T value = exactly(json, type, codec);
       if (value == null) {
         throw invalid(type, "it is null");
       }
@@ -77,6 +114,8 @@ final class Payloads {
       return value;
     } catch (Decline known) {
       throw known;
+    } catch (Inexact e) {
+      throw invalid(type, String.valueOf(e.getMessage()));
     } catch (Exception e) {
       String kind = e.getClass().getSimpleName();
       // The program has no codec, or Jackson cannot decode this class at all.
@@ -113,17 +152,50 @@ final class Payloads {
                     + each.getName()
                     + " is missing or null. If it is optional, annotate it with JSpecify's @Nullable");
           }
+          if (hasNullElement(part, each.getAnnotatedType())) {
+            throw invalid(
+                value.getClass(),
+                "field "
+                    + each.getName()
+                    + " contains null. To allow that, annotate its element type with @Nullable");
+          }
           checkRequired(part);
         }
       }
     }
   }
 
+  private static boolean hasNullElement(@Nullable Object value, AnnotatedType type) {
+    if (value instanceof Object[] array && type instanceof AnnotatedArrayType arrayType) {
+      return hasNull(Arrays.asList(array), arrayType.getAnnotatedGenericComponentType());
+    } else if (type instanceof AnnotatedParameterizedType generic) {
+      AnnotatedType[] arguments = generic.getAnnotatedActualTypeArguments();
+      Object elements = value instanceof Map<?, ?> map ? map.values() : value;
+      return elements instanceof Collection<?> all
+          && arguments.length > 0
+          && hasNull(all, arguments[arguments.length - 1]);
+    }
+    return false;
+  }
+
+  private static boolean hasNull(Collection<?> elements, AnnotatedType type) {
+    return elements.stream()
+        .anyMatch(
+            each ->
+                each == null
+                    ? !type.getType().equals(Object.class) && !isNullable(type)
+                    : hasNullElement(each, type));
+  }
+
   private static boolean isOptional(RecordComponent component) {
     return component.getType() == Optional.class
-        || Stream.of(component.getAnnotatedType(), component.getAccessor())
-            .flatMap(each -> Arrays.stream(each.getAnnotations()))
-            .anyMatch(each -> each.annotationType().getSimpleName().equals("Nullable"));
+        || isNullable(component.getAnnotatedType())
+        || isNullable(component.getAccessor());
+  }
+
+  private static boolean isNullable(AnnotatedElement element) {
+    return Arrays.stream(element.getAnnotations())
+        .anyMatch(each -> each.annotationType().getSimpleName().equals("Nullable"));
   }
 
   private static Decline invalid(Class<?> type, String problem) {

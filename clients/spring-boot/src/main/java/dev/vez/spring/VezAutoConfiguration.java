@@ -158,6 +158,7 @@ public final class VezAutoConfiguration {
                   BigDecimal.class,
                   each -> each.setFormat(JsonFormat.Value.forShape(JsonFormat.Shape.STRING)))
               .disable(DateTimeFeature.WRITE_DATES_AS_TIMESTAMPS)
+              .disable(DateTimeFeature.ADJUST_DATES_TO_CONTEXT_TIME_ZONE)
               .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
               .build();
       return new JsonCodec() {
@@ -189,7 +190,8 @@ public final class VezAutoConfiguration {
           .setFormat(JsonFormat.Value.forShape(JsonFormat.Shape.STRING));
       mapper.disable(com.fasterxml.jackson.databind.SerializationFeature.WRITE_DATES_AS_TIMESTAMPS);
       mapper.disable(
-          com.fasterxml.jackson.databind.DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES);
+          com.fasterxml.jackson.databind.DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES,
+          com.fasterxml.jackson.databind.DeserializationFeature.ADJUST_DATES_TO_CONTEXT_TIME_ZONE);
       return new JsonCodec() {
         @Override
         public byte[] encode(Object value) throws Exception {

@@ -9,6 +9,9 @@ import org.jspecify.annotations.Nullable;
 /** The default codec. Uses reflection, because Jackson 2 and 3 have different packages. */
 public final class Jackson {
 
+  /** With this feature, an OffsetDateTime would lose its offset. */
+  private static final String ADJUST_TO_UTC = "ADJUST_DATES_TO_CONTEXT_TIME_ZONE";
+
   private record Mapper(Object instance, Method write, Method read) {}
 
   /** Created on first use, because Jackson takes long to start. */
@@ -65,6 +68,12 @@ public final class Jackson {
           .getClass()
           .getMethod("withConfigOverride", Class.class, Consumer.class)
           .invoke(builder, BigDecimal.class, override);
+      Class<?> times = Class.forName("tools.jackson.databind.cfg.DateTimeFeature");
+      builder
+          .getClass()
+          .getMethod(
+              "configure", Class.forName("tools.jackson.databind.cfg.DatatypeFeature"), boolean.class)
+          .invoke(builder, times.getField(ADJUST_TO_UTC).get(null), false);
       return builder.getClass().getMethod("build").invoke(builder);
     } catch (ClassNotFoundException noJackson3) {
       Class<?> type = Class.forName("com.fasterxml.jackson.databind.ObjectMapper");
@@ -74,6 +83,7 @@ public final class Jackson {
       // As in Jackson 3. Otherwise, a producer that adds a field would cause dead letters.
       type.getMethod("disable", feature)
           .invoke(instance, feature.getField("FAIL_ON_UNKNOWN_PROPERTIES").get(null));
+      type.getMethod("disable", feature).invoke(instance, feature.getField(ADJUST_TO_UTC).get(null));
       Class<?> writing = Class.forName("com.fasterxml.jackson.databind.SerializationFeature");
       type.getMethod("disable", writing)
           .invoke(instance, writing.getField("WRITE_DATES_AS_TIMESTAMPS").get(null));
