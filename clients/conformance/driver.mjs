@@ -7,6 +7,7 @@ import { Readable } from 'node:stream';
 import { finished, pipeline } from 'node:stream/promises';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Client, Message, Pause, Permanent, RetryAfter, Snooze, jobType, route } from '../node/lib/index.js';
+import { createJob, run } from '../node/lib/testing.js';
 
 const { DRIVER_IDEMPOTENT, DRIVER_SHUTDOWN_MS, DRIVER_TIMEOUT_MS } = process.env;
 const client = new Client({
@@ -29,15 +30,16 @@ context.setGlobalContextManager(new AsyncLocalStorageContextManager());
 propagation.setGlobalPropagator(new W3CTraceContextPropagator());
 
 const { z } = load('zod');
+const decimal = z.union([z.string().regex(/^-?\d+(\.\d+)?(E[+-]\d+)?$/), z.number()]).transform(String);
 const invoice = jobType('invoice-v2', {
   queue: 'typed',
   maxAttempts: 2,
   timeoutMs: 2_000,
   schema: z.object({
     text: z.string(),
-    at: z.iso.datetime({ offset: true }).pipe(z.coerce.date()),
+    at: z.coerce.date(),
     id: z.uuid(),
-    amount: z.union([z.string().regex(/^-?\d+(\.\d+)?$/), z.number()]).transform(String),
+    amount: decimal,
     currency: z.enum(['EUR']),
   }),
 });
@@ -47,6 +49,33 @@ const INVOICE = {
   id: '123e4567-e89b-12d3-a456-426614174000',
   amount: '19.99',
   currency: 'EUR',
+};
+
+const sample = jobType('sample', {
+  queue: 'typed',
+  schema: z.object({
+    title: z.string(),
+    count: z.int(),
+    serial: z.coerce.bigint(),
+    weight: z.number(),
+    urgent: z.boolean(),
+    amount: decimal,
+    due: z.coerce.date(),
+    tags: z.array(z.string()),
+    scores: z.record(z.string(), z.int()),
+    address: z.object({ zip: z.int() }),
+    remark: z.string().nullish(),
+  }),
+});
+
+const relay = async (payload) => {
+  try {
+    const handler = sample.handler((job, value) => value);
+    const { result } = await run(handler, new Message('typed', payload, { type: 'sample' }));
+    return createJob(sample.message(result)).payload.toString();
+  } catch (error) {
+    return `rejected: ${error.message}`;
+  }
 };
 
 const say = (event) => process.stdout.write(`${JSON.stringify(event)}\n`);
@@ -220,6 +249,7 @@ const targetOf = ({ handle, queue, tenant, unique_key: key }, options) =>
 const COMMANDS = {
   consume: ({ queue, concurrency, typed }) =>
     void client.consume(queue, typed ? route(handleInvoice, handlePayment) : handle, { concurrency }),
+  relay: async ({ payloads }) => ({ relayed: await Promise.all(payloads.map(relay)) }),
   health: () => {
     client.health();
     return { health: 'OK' };

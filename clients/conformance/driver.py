@@ -11,7 +11,7 @@ from dataclasses import dataclass
 from datetime import datetime, timezone
 from decimal import Decimal
 from functools import cache
-from typing import Literal
+from typing import Literal, Optional
 from uuid import UUID
 
 import vez
@@ -40,6 +40,40 @@ class Invoice:
 def invoice_type():
     """Lazy, because importing pydantic would slow down every scenario."""
     return vez.JobType("invoice-v2", Invoice, queue="typed", max_attempts=2, timeout=2)
+
+
+@dataclass
+class Address:
+    zip: int
+
+
+@dataclass
+class Sample:
+    title: str
+    count: int
+    serial: int
+    weight: float
+    urgent: bool
+    amount: Decimal
+    due: datetime
+    tags: list[str]
+    scores: dict[str, int]
+    address: Address
+    remark: Optional[str] = None
+
+
+def relay(payloads):
+    from vez import testing
+
+    sample = vez.JobType("sample", Sample, queue="typed")
+    for payload in payloads:
+        received = []
+        try:
+            handler = sample.handler(lambda job, value, into=received: into.append(value))
+            testing.run(handler, vez.Message("typed", payload, type="sample"))
+            yield testing.job(sample.message(received[0])).payload.decode()
+        except (AssertionError, ValueError) as error:
+            yield f"rejected: {error}"
 
 
 payment_type = vez.JobType("payment", dict, queue="typed", max_attempts=1)
@@ -257,6 +291,8 @@ def execute(command):
     elif action == "consume":
         handler = typed_route() if command.get("typed") else handle
         client.consume(queue, handler, concurrency=int(command["concurrency"]))
+    elif action == "relay":
+        say(relayed=list(relay(command["payloads"])))
     elif action == "health":
         client.health()
         say(health="OK")

@@ -88,6 +88,38 @@ var invoiceType = vez.JobType[invoice]{Name: "invoice-v2", Queue: "typed", MaxAt
 
 var paymentType = vez.JobType[struct{}]{Name: "payment", Queue: "typed", MaxAttempts: 1}
 
+type sample struct {
+	Title   string         `json:"title"`
+	Count   int64          `json:"count"`
+	Serial  int64          `json:"serial"`
+	Weight  float64        `json:"weight"`
+	Urgent  bool           `json:"urgent"`
+	Amount  decimal        `json:"amount"`
+	Due     time.Time      `json:"due"`
+	Tags    []string       `json:"tags"`
+	Scores  map[string]int `json:"scores"`
+	Address struct {
+		Zip int `json:"zip"`
+	} `json:"address"`
+	Remark *string `json:"remark"`
+}
+
+func relay(ctx context.Context, payload string) string {
+	sampleType := vez.JobType[sample]{Name: "sample", Queue: "typed"}
+	var sent *vez.Job
+	handler := sampleType.Handler(func(_ context.Context, _ *vez.Job, value sample) (err error) {
+		if len(value.Tags) == 0 {
+			value.Tags = nil // The usual empty list.
+		}
+		sent, err = vez.NewJob(sampleType.Message(value))
+		return err
+	})
+	if err := handler.Handle(ctx, &vez.Job{Type: "sample", Payload: []byte(payload)}); err != nil {
+		return "rejected: " + err.Error()
+	}
+	return string(sent.Payload)
+}
+
 type event map[string]interface{}
 
 var (
@@ -430,6 +462,12 @@ func execute(ctx context.Context, client *vez.Client, order command) (event, err
 	case "declare_limit":
 		limit := vez.LimitSettings{Concurrency: given.Concurrency}
 		return event{"declared": order.Limit}, client.DeclareLimit(ctx, order.Limit, limit)
+	case "relay":
+		var relayed []string
+		for _, payload := range order.Payloads {
+			relayed = append(relayed, relay(ctx, payload))
+		}
+		return event{"relayed": relayed}, nil
 	case "health":
 		return event{"health": "OK"}, client.Health()
 	case "batch":

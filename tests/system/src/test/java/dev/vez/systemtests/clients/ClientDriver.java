@@ -41,6 +41,7 @@ final class ClientDriver implements AutoCloseable {
           "batch",
           "state",
           "health",
+          "relayed",
           "rejected");
 
   private final Process process;

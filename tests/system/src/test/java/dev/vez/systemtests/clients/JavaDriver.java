@@ -11,6 +11,7 @@ import dev.vez.client.CancelResult;
 import dev.vez.client.ClientOptions;
 import dev.vez.client.ConsumeOptions;
 import dev.vez.client.Counts;
+import dev.vez.client.Decline;
 import dev.vez.client.HandlerTester;
 import dev.vez.client.Instrumentation;
 import dev.vez.client.Job;
@@ -106,6 +107,35 @@ final class JavaDriver {
   @JobType(name = "payment", queue = "typed", maxAttempts = 1)
   public record Payment() {}
 
+  /** The type of {@code clients/conformance/payloads.txt}. */
+  @JobType(name = "sample", queue = "typed")
+  public record Sample(
+      String title,
+      long count,
+      long serial,
+      double weight,
+      boolean urgent,
+      BigDecimal amount,
+      Instant due,
+      List<String> tags,
+      Map<String, Integer> scores,
+      Address address,
+      @Nullable String remark) {
+
+    static String relay(String payload) {
+      HandlerTester tester = new HandlerTester();
+      try {
+        Sample received = tester.run(_ -> {}, Message.of("typed", payload)).job().json(Sample.class);
+        return tester.run(_ -> {}, Message.of(received)).job().text();
+      } catch (Decline | IllegalArgumentException e) {
+        return "rejected: " + e.getMessage();
+      }
+    }
+  }
+
+  /** A nested object. */
+  public record Address(int zip) {}
+
   /** The payload of messages that are published as JSON. */
   public record Text(String text) {}
 
@@ -195,6 +225,10 @@ final class JavaDriver {
       case "health" -> {
         client.health();
         say(Map.of("health", "OK"));
+      }
+      case "relay" -> {
+        List<Value> payloads = command.getFieldsOrThrow("payloads").getListValue().getValuesList();
+        say(Map.of("relayed", payloads.stream().map(Value::getStringValue).map(Sample::relay).toList()));
       }
       case "batch" -> batch(client, queue, command);
       case "lookup" -> lookup(client, queue, command);

@@ -29,6 +29,13 @@ final class StandaloneClientsIT extends ClientScenarios {
   }
 
   @Nested
+  final class Payloads extends PayloadScenarios {
+    Payloads() {
+      super(StandaloneClientsIT.this);
+    }
+  }
+
+  @Nested
   final class JobTypes extends JobTypeScenarios {
     JobTypes() {
       super(StandaloneClientsIT.this);
