@@ -849,6 +849,11 @@
                     <bannedImport>java.util.Timer</bannedImport>
                     <bannedImport>java.text.SimpleDateFormat</bannedImport>
                   </bannedImports>
+                  <!-- The payloads of applications can contain the old types. -->
+                  <exclusions>
+                    <exclusion>dev.vez.client.internal.RoundTrip</exclusion>
+                    <exclusion>dev.vez.spring.TypedPayloadTest</exclusion>
+                  </exclusions>
                 </RestrictImports>
                 <RestrictImports>
                   <reason>Dagger reads jakarta.inject; one of the two is enough.</reason>

@@ -44,6 +44,7 @@ const invoice = jobType('invoice-v2', {
   }),
 });
 const payment = jobType('payment', { queue: 'typed', maxAttempts: 1, schema: z.object({}) });
+const reminder = jobType('reminder', { queue: 'typed', retryDelaysMs: [0, 3_600_000] });
 const INVOICE = {
   at: new Date('2026-01-02T03:04:05Z'),
   id: '123e4567-e89b-12d3-a456-426614174000',
@@ -110,7 +111,7 @@ const addEffects = (job, name) => {
   }
   if (headers.then) {
     const lane = headers.then_lane === 'none' ? '' : headers.then_lane;
-    const options = { headers: { takes_ms: '300' }, uniqueKey: headers.then_key, lane };
+    const options = { headers: { takes_ms: '300' }, uniqueKey: headers.then_key, onConflict: headers.then_on_conflict, lane };
     job.chain(new Message(headers.then, `${name} next${' '.repeat(headers.then_bytes ?? 0)}`, options));
   }
   if (headers.fan_out) {
@@ -181,7 +182,7 @@ const handleInvoice = invoice.handler((job, { text, at, id, amount }) =>
   work(job, text, { invoice: `${at.getTime() / 1_000} ${id} ${amount}` }),
 );
 
-const handlePayment = payment.handler((job) => work(job, 'payment'));
+const plainHandlers = [payment, reminder].map((type) => type.handler((job) => work(job, type.name)));
 
 /** Writes all messages from one buffer and one object. */
 const reuse = async (messageOf, payloads, headers) => {
@@ -242,13 +243,13 @@ const camelCase = (settings = {}) =>
   );
 
 /** Returns the arguments of `lookup` or `cancel`. */
-const targetOf = ({ handle, queue, tenant, unique_key: key }, options) =>
-  handle ? [lastHandle, options] : [queue, key, { ...options, tenant: tenant || undefined }];
+const targetOf = ({ handle, queue, tenant, id, unique_key: key }, options) =>
+  handle || id ? [handle ? lastHandle : { queue, tenant, id }, options] : [queue, key, { ...options, tenant: tenant || undefined }];
 
 /** Each returns its event, if it has one. */
 const COMMANDS = {
   consume: ({ queue, concurrency, typed }) =>
-    void client.consume(queue, typed ? route(handleInvoice, handlePayment) : handle, { concurrency }),
+    void client.consume(queue, typed ? route(handleInvoice, ...plainHandlers) : handle, { concurrency }),
   relay: async ({ payloads }) => ({ relayed: await Promise.all(payloads.map(relay)) }),
   health: () => {
     client.health();
@@ -285,9 +286,9 @@ const COMMANDS = {
     await client.admin.stopJob({ queue, messageId: id, drop });
     return { stopping: id };
   },
-  declare_schedules: async ({ queue, members }) => {
+  declare_schedules: async ({ queue, members, force }) => {
     const schedules = members.map((each) => new Message(each.queue, each.payload, optionsOf(each.headers)));
-    await client.declareSchedules(queue, schedules);
+    await client.declareSchedules(queue, schedules, { force });
     return { declared: queue };
   },
   retry: ({ queue, tenant }) => client.admin.retryMessages({ queue, tenant }),

@@ -77,6 +77,7 @@ def relay(payloads):
 
 
 payment_type = vez.JobType("payment", dict, queue="typed", max_attempts=1)
+reminder_type = vez.JobType("reminder", dict, queue="typed", retry_delays=[0, 3_600])
 
 
 class NoText(Exception):
@@ -124,6 +125,7 @@ def add_effects(job, name):
         padding = " " * int(job.headers.get("then_bytes", 0))
         lane = job.headers.get("then_lane")
         options = {"unique_key": job.headers.get("then_key", ""), "lane": "" if lane == "none" else lane}
+        options["on_conflict"] = job.headers.get("then_on_conflict", "fail")
         job.chain(vez.Message(job.headers["then"], name + " next" + padding, headers={"takes_ms": "300"}, **options))
     if "fan_out" in job.headers:
         with job.batch(vez.Message(job.queue, name + " done")) as batch:
@@ -152,7 +154,8 @@ def handle_invoice(job, invoice):
 
 
 def typed_route():
-    return vez.route(invoice_type().handler(handle_invoice), payment_type.handler(lambda job, _: work(job, "payment")))
+    plain = [each.handler(lambda job, _: work(job, job.type)) for each in (payment_type, reminder_type)]
+    return vez.route(invoice_type().handler(handle_invoice), *plain)
 
 
 def work(job, name, **details):
@@ -267,7 +270,9 @@ def publish(queue, how, headers, payloads):
 def settings_of(command):
     settings = {}
     for name, value in command.get("settings", {}).items():
-        if name.endswith("_ms"):
+        if name == "retry_delays_ms":
+            settings["retry_delays"] = [each / 1000 for each in value]
+        elif name.endswith("_ms"):
             settings[name.removesuffix("_ms")] = value / 1000
         else:
             kind = {"per_tenant": vez.Limits, "per_lane": vez.LaneLimits}.get(name)
@@ -278,7 +283,8 @@ def settings_of(command):
 def execute(command):
     global last_handle
     action, queue = command["do"], command.get("queue")
-    target = [last_handle] if command.get("handle") else [queue, command.get("unique_key")]
+    target = [last_handle] if command.get("handle") else [queue, command.get("unique_key", "")]
+    where = {"id": command.get("id", ""), "tenant": command.get("tenant", "")}
     if action == "declare_queue":
         client.declare_queue(queue, **settings_of(command))
         say(declared=queue)
@@ -299,15 +305,15 @@ def execute(command):
     elif action == "batch":
         last_handle = run_batch(queue, command)
     elif action == "lookup":
-        status = client.lookup(*target, tenant=command.get("tenant", ""), wait=command["wait_ms"] / 1000)
+        status = client.lookup(*target, **where, wait=command["wait_ms"] / 1000)
         known = {"result": status.result or "", "progress": status.progress or "", "counts": text_of(status.counts)}
         say(state=status.state, error=status.error, cron=status.cron, **known)
     elif action == "cancel":
-        say(cancelled=client.cancel(*target, tenant=command.get("tenant", "")))
+        say(cancelled=client.cancel(*target, **where))
     elif action == "cancel_all":
         say(cancelled_all=client.cancel_all(queue, command["tenant"]))
     elif action == "declare_schedules":
-        client.declare_schedules(queue, map(message_of, command["members"]))
+        client.declare_schedules(queue, map(message_of, command["members"]), force=command.get("force", False))
         say(declared=queue)
     elif action == "retry":
         say(retried=client.admin.retry_messages(queue=queue, tenant=command["tenant"]).retried)

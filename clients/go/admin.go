@@ -37,21 +37,3 @@ func (a Admin) call(ctx context.Context, name protoreflect.Name, request, respon
 	}
 	return err
 }
-
-// DeclareSchedules declares the schedules of an existing queue as a set: up to 1,000 messages with a [UniqueKey], and
-// [Cron] or [Every]. Schedules of the previous declaration end unless they are in this one. Those from [Client.Publish]
-// are not affected. It requires admin permission for the queue.
-func (c *Client) DeclareSchedules(ctx context.Context, queue string, schedules []Message) error {
-	request := &proto.DeclareSchedulesRequest{Queue: queue}
-	for i, message := range schedules {
-		encoded, err := message.encodeOrdinary(nil)
-		if err != nil {
-			return err
-		}
-		if message.queue != queue || encoded.Repeat == nil {
-			return invalid("schedules[%d] must be a message for queue %s with Cron or Every", i, queue)
-		}
-		request.Schedules = append(request.Schedules, encoded)
-	}
-	return c.call(ctx, "VezAdmin/DeclareSchedules", request, &proto.DeclareSchedulesResponse{}, isTransient)
-}

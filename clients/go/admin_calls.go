@@ -156,7 +156,8 @@ func (a Admin) PeekMessages(ctx context.Context, request *vezpb.PeekMessagesRequ
 }
 
 // RetryMessages retries the jobs that wait for their next attempt when the call starts. With `keep_order`, it ends the
-// pauses that their retry delays have begun. Other pauses, limits and scheduled messages are not affected.
+// pauses that their retry delays have begun. Other pauses, limits, snoozed jobs and scheduled messages are not
+// affected.
 //
 // The broker works in small steps, and continues even if the caller no longer waits. Requires admin
 // permission for the queue.
@@ -193,6 +194,7 @@ func (a Admin) DeadLetterMessage(ctx context.Context, request *vezpb.MessageRequ
 //
 // NOT_FOUND: as for RetryMessage.
 // INVALID_ARGUMENT: the message is not a dead letter, or its original queue does not exist.
+// ALREADY_EXISTS: an unfinished job holds its unique key (reason UNIQUE_KEY_CONFLICT).
 func (a Admin) RedriveMessage(ctx context.Context, request *vezpb.MessageRequest) (*vezpb.MessageResponse, error) {
 	response := &vezpb.MessageResponse{}
 	return response, a.call(ctx, "RedriveMessage", request, response)
@@ -226,10 +228,10 @@ func (a Admin) ListBatchMembers(ctx context.Context, request *vezpb.ListBatchMem
 	return response, a.call(ctx, "ListBatchMembers", request, response)
 }
 
-// ChangeBatch closes, releases, cancels or deletes a batch. Requires admin permission for the queue of the follow-up.
+// ChangeBatch closes, releases or cancels a batch. Requires admin permission for the queue of the follow-up.
 //
 // NOT_FOUND: as for ListBatchMembers.
-// INVALID_ARGUMENT: the action is missing, or would close or release a cancelled batch.
+// INVALID_ARGUMENT: the action is missing.
 func (a Admin) ChangeBatch(ctx context.Context, request *vezpb.ChangeBatchRequest) (*vezpb.ChangeBatchResponse, error) {
 	response := &vezpb.ChangeBatchResponse{}
 	return response, a.call(ctx, "ChangeBatch", request, response)
@@ -246,8 +248,12 @@ func (a Admin) ChangeSchedule(ctx context.Context, request *vezpb.ChangeSchedule
 
 // DeclareSchedules declares the schedules that an application wants in a queue. Schedules of the queue's previous declaration
 // end unless they are in this one. Other schedules are not affected. An unchanged schedule is not written
-// again, and a paused one stays paused. If one schedule is rejected, nothing changes. Repeating the call is
-// harmless. Requires admin permission for the queue.
+// again, and a paused one stays paused. If one schedule is rejected, nothing changes. Publish and Cancel cannot
+// change declared schedules. Requires admin permission for the queue.
+//
+// The newest declaration that a live process still holds applies. To hold a declaration, repeat the call every 30
+// seconds. The broker recognizes the last 16 declarations by their content. One that it saw before the current
+// one is superseded, until the current one has not been repeated for two minutes.
 //
 // NOT_FOUND: the queue does not exist.
 // INVALID_ARGUMENT: a message is not a valid schedule, or two have the same tenant and key.

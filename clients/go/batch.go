@@ -31,9 +31,8 @@ func (b *Batch) Publish(member Message) error {
 // Options.Timeout.
 //
 // If fill returns an error or panics, or a member is not accepted, the batch is cancelled: members that have not started
-// are dropped, and the key is held until the last member has ended. Batch returns the follow-up along with the error, so
-// that [Client.Lookup] can wait for that. If the batch times out, or is cancelled or purged while it is open, the error
-// matches [ErrBatchClosed].
+// are dropped, and its key is free. Batch returns the follow-up along with the error. If the batch times out, or is cancelled
+// or purged while it is open, the error matches [ErrBatchClosed].
 func (c *Client) Batch(ctx context.Context, followUp Message, fill func(batch *Batch) error) (published Published, err error) {
 	ctx, end := c.observe(ctx, followUp)
 	defer func() { end(published.ID, err) }()

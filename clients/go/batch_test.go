@@ -73,7 +73,7 @@ func TestFullBacklogTimesOutWithoutBlockingOtherTenants(t *testing.T) {
 	if reason(err) != "TENANT_BACKLOG_FULL" {
 		t.Fatalf("Got %v", err)
 	}
-	lookup(t, published, 0, vez.StateCancelling)
+	lookup(t, published, 0, vez.StateUnknown)
 }
 
 func TestManyStalledBatchesDoNotBlockOtherMessages(t *testing.T) {

@@ -68,6 +68,7 @@ type Client struct {
 	options   Options
 	nodes     *nodes
 	publisher *publisher
+	schedules *heldSchedules
 }
 
 // NewClient creates a client. It returns an error if an option is invalid.
@@ -105,7 +106,7 @@ func NewClient(options Options) (*Client, error) {
 	if err != nil {
 		return nil, err
 	}
-	return &Client{options: options, nodes: nodes, publisher: newPublisher(nodes, options)}, nil
+	return &Client{options: options, nodes: nodes, publisher: newPublisher(nodes, options), schedules: newHeldSchedules()}, nil
 }
 
 func (c *Client) call(ctx context.Context, method string, request, response protobuf.Message, shouldRepeat func(*Error) bool) error {
@@ -248,18 +249,26 @@ const (
 	// Running means that a worker has the message. Its handler gets the stop signal at once, but may still finish.
 	Running CancelResult = "RUNNING"
 
-	// NotFound means that no message of the tenant holds the key.
+	// NotFound means that there is no such job, or that it has ended.
 	NotFound CancelResult = "NOT_FOUND"
+
+	// Dead means that the job is a dead letter, which only an operator can redrive or delete. It requires Keep.
+	Dead CancelResult = "DEAD"
 )
 
-// Cancel cancels a message, a schedule or a batch. The message is never delivered again, even after a leader change. If an
-// answer is lost, the client repeats the call, so NotFound does not prove that the job has run. A handle without a key is an error.
+// Cancel cancels one job, schedule or batch, or all jobs with a [Key]. None starts again, even after a leader change. If an
+// answer is lost, the client repeats the call, so NotFound does not prove that the job has run.
 func (c *Client) Cancel(ctx context.Context, handle Handle) (CancelResult, error) {
-	key, err := keyOf(handle)
+	job, err := targetOf(handle)
 	if err != nil {
 		return "", err
 	}
-	request := &proto.CancelRequest{Queue: key.Queue, Tenant: key.Tenant, UniqueKeys: []string{key.UniqueKey}}
+	request := &proto.CancelRequest{Queue: job.Queue, Tenant: job.Tenant}
+	if job.id != "" {
+		request.MessageIds = []string{job.id}
+	} else {
+		request.UniqueKeys = []string{job.UniqueKey}
+	}
 	response := &proto.CancelResponse{}
 	if err := c.call(ctx, "VezService/Cancel", request, response, isTransient); err != nil {
 		return "", err
@@ -287,6 +296,7 @@ func (c *Client) CancelAll(ctx context.Context, queue, tenant string) (int, erro
 // that are still running stop their jobs without settling them and return [ErrClosed], so let them return first. Close may be
 // called again.
 func (c *Client) Close() {
+	c.schedules.close()
 	c.publisher.close()
 	c.nodes.close()
 	liveness.remove(func(each *consumer) bool { return each.client == c && isClosed(each.ended) })

@@ -167,7 +167,7 @@ func TestShutdownReleasesAJobWhateverItsVerdict(t *testing.T) {
 
 func TestWrappedAndExcessiveVerdictsApply(t *testing.T) {
 	queue, client := queueName(), newClient(t, vez.Options{})
-	must(t, client.DeclareQueue(background, queue, vez.Settings{MaxRetryDelay: vez.Duration(0)}))
+	must(t, client.DeclareQueue(background, queue, vez.Settings{RetryDelays: []time.Duration{0}}))
 	for _, payload := range []any{1, 2} {
 		_, err := client.Publish(background, vez.NewMessage(queue, payload))
 		must(t, err)

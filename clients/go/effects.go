@@ -104,7 +104,7 @@ func (j *Job) Batch(followUp Message, fill func(batch *Batch) error) error {
 		own.err = firstError(own.err, err) // The follow-up of an incomplete batch must not run.
 	}()
 	reference := &proto.BatchRef{Queue: followUp.queue, UniqueKey: message.UniqueKey}
-	handle := Published{Key: Key{followUp.queue, own.requestedTenant, message.UniqueKey}}
+	handle := Published{Key: Key{followUp.queue, own.requestedTenant, message.UniqueKey}, HasHandle: true}
 	err = fill(&Batch{Published: handle, publish: func(member Message) error {
 		message, err := j.encode(member, Message.encodeOrdinary)
 		return j.add(member.queue, message, reference, err)
@@ -192,14 +192,20 @@ func (j *Job) Effects() (published []*Job, result json.RawMessage, err error) {
 
 // findConflict returns Permanent if the broker would reject an ack because its messages conflict with each other.
 func findConflict(requests []*proto.PublishRequest) error {
-	type kind struct{ isSchedule, isBatch bool }
+	type kind struct {
+		isSchedule, isBatch bool
+		jobType             string
+	}
 	kinds, skipped := map[Key]kind{}, map[Key]bool{}
 	for _, request := range requests {
 		for _, message := range request.Messages {
 			if message.UniqueKey == "" || skipped[Key{Queue: message.Batch.GetQueue(), UniqueKey: message.Batch.GetUniqueKey()}] {
 				continue
 			}
-			key, own := Key{Queue: request.Queue, UniqueKey: message.UniqueKey}, kind{message.Repeat != nil, message.BatchTimeoutMs > 0}
+			key, own := Key{Queue: request.Queue, UniqueKey: message.UniqueKey}, kind{isSchedule: true}
+			if message.Repeat == nil {
+				own = kind{isBatch: message.BatchTimeoutMs > 0, jobType: message.Type}
+			}
 			held, isHeld := kinds[key]
 			if isHeld && (held != own || !own.isSchedule && message.OnConflict == proto.OnConflict_ON_CONFLICT_FAIL) {
 				return Permanent(fmt.Errorf("cannot publish the job's messages: two of them have the unique key %s in queue %s",

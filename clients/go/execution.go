@@ -120,9 +120,9 @@ func (e *execution) finish(ended result) {
 }
 
 // limit reports the limits of the job's type. Like progress, it does nothing in unit tests, where the receiver is nil.
-func (e *execution) limit(timeout time.Duration, isLastAttempt bool) {
-	if e != nil && (timeout > 0 || isLastAttempt) {
-		e.consumer.apply(func(worker.Now) { e.consumer.machine.Limit(e.attempt, millis(timeout), isLastAttempt) })
+func (e *execution) limit(timeout time.Duration, isLastAttempt bool, backoffMs *uint64) {
+	if e != nil && (timeout > 0 || isLastAttempt || backoffMs != nil) {
+		e.consumer.apply(func(worker.Now) { e.consumer.machine.Limit(e.attempt, millis(timeout), isLastAttempt, backoffMs) })
 	}
 }
 

@@ -25,3 +25,8 @@ var Beat = liveness.beatOnce
 
 // JobOf returns the job of a delivery.
 var JobOf = jobOf
+
+// RenewEvery shortens the interval at which a client renews its declarations of schedules.
+func RenewEvery(client *Client, interval time.Duration) {
+	client.schedules.interval = interval
+}

@@ -17,7 +17,7 @@ func TestPublishSkipsOrReplacesOnlyOnRequest(t *testing.T) {
 	skipped := publishMessage(t, vez.NewMessage(queue, 3, key, vez.OnConflict(vez.Skip)))
 	replaced := publishMessage(t, vez.NewMessage(queue, 4, key, vez.OnConflict(vez.Replace)))
 	if !errors.Is(err, vez.ErrUniqueKeyConflict) || skipped.Status != vez.Skipped || skipped.ID != first.ID ||
-		replaced.Status != vez.Replaced || lookup(t, first, 0, vez.StatePending).ID != replaced.ID {
+		replaced.Status != vez.Replaced || lookup(t, first.Key, 0, vez.StatePending).ID != replaced.ID {
 		t.Errorf("Got %v, %+v and %+v", err, skipped, replaced)
 	}
 }
@@ -30,10 +30,11 @@ func TestMessagesHaveHandlesOnlyOnRequest(t *testing.T) {
 		plain, vez.NewMessage(queue, nil, vez.WithHandle(true)), vez.NewMessage(queue, nil, vez.Keep(time.Hour)),
 	})
 	must(t, err)
-	for _, handle := range []vez.Handle{publishMessage(t, typed), publishMessage(t, typed).Key, bulk[1], bulk[2]} {
+	stored := vez.JobID{Queue: queue, Tenant: "acme", ID: publishMessage(t, typed).ID}
+	for _, handle := range []vez.Handle{publishMessage(t, typed), stored, bulk[1], bulk[2]} {
 		lookup(t, handle, 0, vez.StatePending)
 	}
-	for _, handle := range []vez.Handle{bulk[0], publishMessage(t, plain), nil} {
+	for _, handle := range []vez.Handle{bulk[0], publishMessage(t, plain), bulk[1].Key, nil} {
 		_, err := broker.Client.Cancel(background, handle)
 		assertContains(t, err, "WithHandle(true)")
 	}

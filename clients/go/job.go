@@ -91,10 +91,6 @@ func NewJob(message Message) (*Job, error) {
 // delivered returns the job of a message, which may override the given tenant and lane.
 func delivered(queue, tenant, lane string, message *proto.NewMessage) *Job {
 	const id = "00000000-0000-7000-8000-000000000000"
-	key := message.UniqueKey
-	if message.IdAsKey {
-		key = id
-	}
 	if message.Lane != nil {
 		lane = *message.Lane
 	}
@@ -103,7 +99,7 @@ func delivered(queue, tenant, lane string, message *proto.NewMessage) *Job {
 		Queue:       queue,
 		Tenant:      cmp.Or(message.Tenant, tenant),
 		Type:        message.Type,
-		UniqueKey:   key,
+		UniqueKey:   message.UniqueKey,
 		Lane:        lane,
 		Payload:     message.Payload,
 		Headers:     message.Headers,

@@ -19,7 +19,7 @@ func TestInvalidOptionsOfJobsNameTheirField(t *testing.T) {
 		"Keep must be at":           {vez.Keep(8 * 24 * time.Hour)},
 		"Every must":                {vez.UniqueKey("n"), vez.Every(60)},
 		"Every and Cron cannot":     {vez.UniqueKey("n"), vez.Every(time.Hour), vez.Cron("* * * * *", "")},
-		"UniqueKey is required to":  {vez.IdempotencyKey("k"), vez.WithHandle(true)},
+		"CatchUp is only":           {vez.CatchUp(time.Hour)},
 		"UniqueKey is required for": {vez.OnConflict(vez.Skip)},
 		"OnConflict must":           {vez.UniqueKey("n"), vez.OnConflict("ignore")},
 		"OnConflict(Skip) is not":   {vez.UniqueKey("n"), vez.OnConflict(vez.Skip), vez.Every(time.Hour)},

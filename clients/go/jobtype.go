@@ -34,6 +34,9 @@ type JobType[T any] struct {
 	MaxAttempts int
 	Timeout     time.Duration
 
+	// RetryDelays replace the queue's Settings.RetryDelays; nil keeps them.
+	RetryDelays []time.Duration
+
 	// Defaults are options of every message, such as Keep or TTL. UniqueKey and IdempotencyKey are not allowed.
 	// A schedule or a follow-up omits those that it cannot have.
 	Defaults []Option
@@ -72,7 +75,7 @@ func (t JobType[T]) Handler(handler func(ctx context.Context, job *Job, payload 
 			return err
 		}
 		job.IsLastAttempt = job.IsLastAttempt || isLast
-		job.own().execution.limit(t.Timeout, isLast)
+		job.own().execution.limit(t.Timeout, isLast, t.backoffMs(job.Attempts))
 		if limit := durationOf(job.delivery.GetTimeoutMs()); 0 < limit && limit < t.Timeout {
 			job.own().execution.warnOnce("job type %s cannot raise the queue's timeout from %s to %s", t.Name, limit, t.Timeout)
 		}
@@ -107,6 +110,14 @@ func (t JobType[T]) limitAttempts(job *Job) (isLast bool, _ error) {
 	return false, nil
 }
 
+// backoffMs returns the delay before the next attempt, or nil if the queue decides.
+func (t JobType[T]) backoffMs(failedAttempts int) *uint64 {
+	if len(t.RetryDelays) == 0 {
+		return nil
+	}
+	return pointer(millis(t.RetryDelays[min(max(failedAttempts, 0), len(t.RetryDelays)-1)]))
+}
+
 func (t JobType[T]) check() error {
 	defaults, err := Message{defaults: t.Defaults}.draft()
 	switch {
@@ -119,7 +130,8 @@ func (t JobType[T]) check() error {
 	case defaults.UniqueKey != "" || defaults.IdempotencyKey != "":
 		return invalid("Defaults cannot contain UniqueKey or IdempotencyKey, because all jobs would share it. Pass it to Message")
 	}
-	return firstError(Type(t.Name).apply(defaults), checkUnit("Timeout", t.Timeout), checkDuration("Timeout", t.Timeout))
+	return firstError(Type(t.Name).apply(defaults), checkUnit("Timeout", t.Timeout), checkDuration("Timeout", t.Timeout),
+		checkRetryDelays(t.RetryDelays))
 }
 
 // decode also compares the result with the producer's payload, unless that is nil.

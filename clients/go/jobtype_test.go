@@ -75,8 +75,6 @@ func TestScheduleAndFollowUpOmitDefaultsButNotOptions(t *testing.T) {
 	assertContains(t, err, "keep_ms")
 	_, err = broker.Client.Batch(background, number.Message(1, ttl), empty)
 	assertContains(t, err, "ttl_ms")
-	_, err = broker.Client.Publish(background, number.Message(1, vez.IdempotencyKey("k")))
-	assertContains(t, err, "job type number sets Keep")
 }
 
 func TestRunDeadLettersAJobWhoseMessagesConflict(t *testing.T) {
@@ -84,7 +82,10 @@ func TestRunDeadLettersAJobWhoseMessagesConflict(t *testing.T) {
 	for i, each := range []struct {
 		first, second vez.Option
 		expected      vez.VerdictKind
-	}{{key, key, vez.KindPermanent}, {every, skip, vez.KindPermanent}, {key, skip, vez.KindAck}, {every, every, vez.KindAck}} {
+	}{
+		{key, key, vez.KindPermanent}, {every, skip, vez.KindPermanent}, {vez.Type("other"), skip, vez.KindPermanent},
+		{key, skip, vez.KindAck}, {every, every, vez.KindAck},
+	} {
 		handler := vez.HandlerFunc(func(_ context.Context, job *vez.Job) error {
 			return errors.Join(job.Chain(vez.NewMessage("q", 1, key, each.first)), job.Chain(vez.NewMessage("q", 2, key, each.second)))
 		})
@@ -175,7 +176,7 @@ func TestUnknownTypeCostsNoAttempt(t *testing.T) {
 }
 
 func TestTypeLowersAttemptsAndTimeoutEvenInAWrappedHandler(t *testing.T) {
-	queue := queueWith(t, vez.Settings{MaxRetryDelay: vez.Duration(0)})
+	queue := queueWith(t, vez.Settings{RetryDelays: []time.Duration{0}})
 	slow := vez.JobType[string]{Name: "slow", Queue: queue, MaxAttempts: 2, Timeout: time.Millisecond}
 	slow.Defaults = []vez.Option{vez.Keep(time.Hour)}
 	isLast := make(chan bool, 100)

@@ -15,7 +15,7 @@ const waitTimeMax = 20 * time.Second
 // State is the state of a message.
 type State string
 
-// Only a message with the option Keep ends as succeeded, dead, cancelled or expired. Any other becomes unknown.
+// Only a message with the option Keep ends as succeeded, dead, cancelled, expired or replaced. Any other becomes unknown.
 const (
 	StateUnknown         State = "UNKNOWN"
 	StateScheduled       State = "SCHEDULED"
@@ -23,12 +23,12 @@ const (
 	StateRunning         State = "RUNNING"
 	StateRetrying        State = "RETRYING"
 	StateWaitingForBatch State = "WAITING_FOR_BATCH"
-	StateCancelling      State = "CANCELLING" // A cancelled batch holds its key until its last member ends.
 	StateRecurring       State = "RECURRING"
 	StateSucceeded       State = "SUCCEEDED"
 	StateDead            State = "DEAD"
 	StateCancelled       State = "CANCELLED"
 	StateExpired         State = "EXPIRED"
+	StateReplaced        State = "REPLACED"
 )
 
 // Counts are the members of a batch. Failed ones became dead letters. Dropped ones were cancelled, replaced, expired or purged.
@@ -50,7 +50,7 @@ type Status struct {
 	Attempts int
 	Error    string
 
-	// DueIn is the time until the message is due, its batch times out, or the schedule runs.
+	// DueIn is the time until the message is due, its open batch times out, or the schedule runs.
 	DueIn time.Duration
 
 	// Progress is the last value of Job.SetProgress, and Result the value of a handler from Returning; empty for none.
@@ -61,23 +61,25 @@ type Status struct {
 	IsClosed bool
 
 	// These fields describe a schedule. LastRun is zero before the first run.
-	Every, Jitter    time.Duration
-	Cron, Zone       string
-	NextRun, LastRun time.Time
-	SkippedRuns      int
-	IsPaused         bool
+	Every, Jitter, CatchUp time.Duration
+	Cron, Zone             string
+	NextRun, LastRun       time.Time
+	SkippedRuns            int
+	IsPaused               bool
 }
 
-// Lookup returns the state of the newest message with the handle's key. It waits up to wait for the job to end, and then
-// returns its state, whatever it is. A handle without a key is an error.
+// Lookup returns the state of one job, or of the newest job with a [Key]. It waits up to wait for the job to end, and then
+// returns its state, whatever it is.
 func (c *Client) Lookup(ctx context.Context, handle Handle, wait time.Duration) (Status, error) {
-	key, err := keyOf(handle)
+	job, err := targetOf(handle)
 	if err := firstError(err, checkDuration("wait", wait), checkUnit("wait", wait)); err != nil {
 		return Status{}, err
 	}
 	for deadline := time.Now().Add(wait); ; {
 		step := min(wait, waitTimeMax)
-		request := &proto.LookupRequest{Queue: key.Queue, Tenant: key.Tenant, UniqueKey: key.UniqueKey, WaitMs: uint32(millis(step))}
+		request := &proto.LookupRequest{
+			Queue: job.Queue, Tenant: job.Tenant, UniqueKey: job.UniqueKey, MessageId: job.id, WaitMs: uint32(millis(step)),
+		}
 		response := &proto.LookupResponse{}
 		limited, cancel := context.WithTimeout(ctx, min(c.options.Timeout, tenYears)+step)
 		err := c.nodes.call(limited, "VezService/Lookup", request, response, isTransient)
@@ -89,7 +91,7 @@ func (c *Client) Lookup(ctx context.Context, handle Handle, wait time.Duration) 
 		}
 		status := statusOf(response)
 		switch status.State {
-		case StateScheduled, StatePending, StateRunning, StateRetrying, StateWaitingForBatch, StateCancelling:
+		case StateScheduled, StatePending, StateRunning, StateRetrying, StateWaitingForBatch:
 			if time.Until(deadline) > 0 {
 				time.Sleep(initialBackoff) // Keeps the loop from spinning if the broker does not wait.
 				wait = max(time.Until(deadline), 0)
@@ -113,6 +115,7 @@ func statusOf(response *proto.LookupResponse) Status {
 		IsClosed:    response.Closed,
 		Every:       durationOf(response.Repeat.GetEveryMs()),
 		Jitter:      durationOf(response.Repeat.GetJitterMs()),
+		CatchUp:     durationOf(response.Repeat.GetCatchUpMs()),
 		Cron:        response.Repeat.GetCron(),
 		Zone:        response.Repeat.GetZone(),
 		NextRun:     timeOf(response.NextRunMs),

@@ -19,6 +19,7 @@ import (
 const (
 	headersMax   = 128
 	limitsMax    = 16
+	delaysMax    = 16
 	nameBytesMax = 128
 	week         = 7 * 24 * time.Hour
 	tenYears     = 3_650 * 24 * time.Hour
@@ -42,7 +43,7 @@ func NewMessage(queue string, payload any, options ...Option) Message {
 // draft is a message whose options are being applied.
 type draft struct {
 	*proto.NewMessage
-	jitterMs uint64 // Separate from Repeat, because Jitter may precede Cron or Every.
+	jitterMs, catchUpMs uint64 // Separate from Repeat, because their options may precede Cron or Every.
 }
 
 func (m Message) draft() (*draft, error) {
@@ -56,7 +57,7 @@ func (m Message) draft() (*draft, error) {
 		}
 	}
 	if encoded.Repeat != nil {
-		encoded.Repeat.JitterMs = encoded.jitterMs
+		encoded.Repeat.JitterMs, encoded.Repeat.CatchUpMs = encoded.jitterMs, encoded.catchUpMs
 	}
 	if m.jobType != "" && encoded.Type != m.jobType {
 		return nil, invalid("Type cannot change the job type %s. Use NewMessage", m.jobType)
@@ -64,7 +65,7 @@ func (m Message) draft() (*draft, error) {
 	return encoded, firstError(m.err, m.fitDefaults(encoded))
 }
 
-// fitDefaults removes the defaults that a schedule or follow-up cannot have, and explains a conflict with a default.
+// fitDefaults removes the defaults that a schedule or follow-up cannot have.
 func (m Message) fitDefaults(encoded *draft) error {
 	if len(m.defaults) == 0 {
 		return nil
@@ -81,8 +82,6 @@ func (m Message) fitDefaults(encoded *draft) error {
 		if encoded.OnConflict == proto.OnConflict_ON_CONFLICT_REPLACE {
 			encoded.OnConflict = own.OnConflict
 		}
-	case encoded.KeepMs > own.KeepMs && own.IdempotencyKey != "" && own.UniqueKey == "":
-		return invalid("job type %s sets Keep, so IdempotencyKey requires a UniqueKey. Add one, or pass Keep(0)", m.jobType)
 	}
 	return nil
 }
@@ -92,14 +91,14 @@ func (m *draft) check() error {
 	switch {
 	case m.UniqueKey == "" && (m.Repeat != nil || m.OnConflict != proto.OnConflict_ON_CONFLICT_FAIL):
 		return invalid("UniqueKey is required for a schedule, and for OnConflict")
-	case m.UniqueKey == "" && m.IdempotencyKey != "" && (m.KeepMs > 0 || m.IdAsKey):
-		return invalid("UniqueKey is required to combine IdempotencyKey with Keep or WithHandle")
 	case m.MaxDelayMs > 0 && m.OnConflict != proto.OnConflict_ON_CONFLICT_REPLACE:
 		return invalid("MaxDelay requires UniqueKey and OnConflict(Replace)")
 	case m.Repeat != nil && m.OnConflict == proto.OnConflict_ON_CONFLICT_SKIP:
 		return invalid("OnConflict(Skip) is not allowed for a schedule, which always updates the existing one")
 	case m.jitterMs > 0 && m.Repeat == nil:
 		return invalid("Jitter is only for a schedule. Add Cron or Every")
+	case m.catchUpMs > 0 && m.Repeat == nil:
+		return invalid("CatchUp is only for a schedule. Add Cron or Every")
 	case m.Repeat.GetEveryMs() > 0 && m.jitterMs > m.Repeat.EveryMs:
 		return invalid("Jitter must be at most the interval, but is %s", durationOf(m.jitterMs))
 	}
@@ -129,7 +128,6 @@ func (m Message) encode(inject func(headers map[string]string)) (*proto.NewMessa
 			return nil, invalid("Headers must be valid UTF-8, but contains %.40q: %.40q", name, value)
 		}
 	}
-	encoded.IdAsKey = (encoded.IdAsKey || encoded.KeepMs > 0) && encoded.UniqueKey == ""
 	return encoded.NewMessage, nil
 }
 
@@ -152,7 +150,7 @@ func (m Message) encodeFollowUp(inject func(headers map[string]string)) (*proto.
 	if encoded.IdempotencyKey != "" || encoded.OnConflict == proto.OnConflict_ON_CONFLICT_REPLACE {
 		return nil, invalid("IdempotencyKey and OnConflict(Replace) are not allowed for a batch. Use UniqueKey with Fail or Skip")
 	}
-	encoded.UniqueKey, encoded.IdAsKey = cmp.Or(encoded.UniqueKey, randomText()), false
+	encoded.UniqueKey = cmp.Or(encoded.UniqueKey, randomText())
 	return encoded, nil
 }
 
@@ -245,6 +243,19 @@ func checkSecond(field string, duration time.Duration) error {
 func checkUnit(field string, duration time.Duration) error {
 	if duration < 0 || 0 < duration && duration < time.Millisecond {
 		return invalid("%s must be 0 or at least 1ms, such as 30 * time.Second, but is %s", field, duration)
+	}
+	return nil
+}
+
+// checkRetryDelays accepts nil, which means that the delays are not set.
+func checkRetryDelays(delays []time.Duration) error {
+	if delays != nil && (len(delays) == 0 || len(delays) > delaysMax || slices.Max(delays) > week) {
+		return invalid("RetryDelays must have 1 to %d delays of at most 7 days, but is %v. To retry at once, use {0}", delaysMax, delays)
+	}
+	for _, delay := range delays {
+		if err := checkUnit("RetryDelays", delay); err != nil {
+			return err
+		}
 	}
 	return nil
 }

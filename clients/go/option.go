@@ -67,11 +67,11 @@ func UniqueKey(key string) Option {
 // ConflictPolicy is the argument of [OnConflict].
 type ConflictPolicy string
 
-// Ordinary messages, schedules and batches never skip or replace one of another kind. A schedule always updates a schedule.
+// A job only skips or replaces a job of its own type, and never a schedule or a batch. A schedule always updates a schedule.
 const (
 	Fail    ConflictPolicy = "fail"    // Returns ErrUniqueKeyConflict. This is the default.
 	Skip    ConflictPolicy = "skip"    // Keeps the existing message. Not for schedules.
-	Replace ConflictPolicy = "replace" // Replaces the existing message, although a running job may finish. Not for batches.
+	Replace ConflictPolicy = "replace" // Replaces the existing message, and waits for it if it is running. Not for batches.
 )
 
 // OnConflict says what happens if another message holds the [UniqueKey]. Published.Status reports the outcome.
@@ -85,11 +85,11 @@ func OnConflict(policy ConflictPolicy) Option {
 	}}
 }
 
-// WithHandle says whether a message without a [UniqueKey] gets its ID as its key, for [Client.Lookup] and [Client.Cancel].
-// Keys cost throughput, so the default is false. Keep implies true. With an [IdempotencyKey], set a UniqueKey instead.
+// WithHandle says whether [Client.Lookup] and [Client.Cancel] can find the message by its ID. That costs throughput, so the
+// default is false. [Keep] and [UniqueKey] imply true.
 func WithHandle(enabled bool) Option {
 	return Option{func(m *draft) error {
-		m.IdAsKey = enabled
+		m.Handle = enabled
 		return nil
 	}}
 }
@@ -180,8 +180,14 @@ func Jitter(jitter time.Duration) Option {
 	}}
 }
 
-// BatchTimeout is for the follow-up of a batch, which becomes a dead letter if the batch has not ended after this time. It is
-// at least a second, and 7 days by default.
+// CatchUp lets a schedule make up for the runs that it has missed within this time, in order and one at a time. By default,
+// an outage leaves one run.
+func CatchUp(window time.Duration) Option {
+	return duration("CatchUp", window, func(m *draft) { m.catchUpMs = millis(window) })
+}
+
+// BatchTimeout is for the follow-up of a batch. If the open batch gets no new member for this time, its members are cancelled,
+// and the follow-up becomes a dead letter. It is at least a second, and 7 days by default.
 func BatchTimeout(timeout time.Duration) Option {
 	return Option{func(m *draft) error {
 		m.BatchTimeoutMs = millis(timeout)

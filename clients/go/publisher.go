@@ -415,7 +415,7 @@ func (s *queueSender) send(batch []*Result) map[*Result]outcome {
 			outcomes[sent[i]] = outcome{err: errorOfFailure(failure)}
 		} else {
 			status := PublishStatus(strings.ToLower(strings.TrimPrefix(each.Status.String(), "PUBLISH_STATUS_")))
-			outcomes[sent[i]] = outcome{published: Published{each.GetMessageId(), status, Key{UniqueKey: each.UniqueKey}}}
+			outcomes[sent[i]] = outcome{published: Published{each.GetMessageId(), status, Key{UniqueKey: each.UniqueKey}, each.HasHandle}}
 		}
 	}
 	return outcomes

@@ -12,7 +12,7 @@ import (
 )
 
 // Settings are the settings of a queue. A field with its zero value is not declared, so its default applies. Fields for
-// which zero is meaningful are pointers: set them with [Int], [Float], [Bool], [String] or [Duration].
+// which zero is meaningful are pointers: set them with [Int], [Float], [Bool] or [String].
 type Settings struct {
 	// PerTenant contains the limits of each tenant that has none of its own. Unlimited by default.
 	PerTenant Limits
@@ -36,8 +36,9 @@ type Settings struct {
 	// MaxAttempts is the number of failed attempts after which a message becomes a dead letter; 0 for no limit, 20 by default.
 	MaxAttempts *int
 
-	// MaxRetryDelay is the longest backoff: up to 7 days, 10 minutes by default. With 0, messages are retried at once.
-	MaxRetryDelay *time.Duration
+	// RetryDelays are the delays before the first retry, the second, and so on; the last one repeats. There are 1 to 16 of up
+	// to 7 days, by default 1 s, 10 s, 1 min, 5 min and 10 min. The broker adds jitter.
+	RetryDelays []time.Duration
 
 	// Delay and TTL apply to messages that lack the options with these names.
 	Delay, TTL time.Duration
@@ -125,9 +126,6 @@ func Bool(value bool) *bool { return &value }
 // String returns a pointer to its argument, for optional settings.
 func String(value string) *string { return &value }
 
-// Duration returns a pointer to its argument, for optional settings.
-func Duration(value time.Duration) *time.Duration { return &value }
-
 // DeclareQueue creates a queue and its dead-letter queue if they are missing, and declares the queue's settings. Any number
 // of processes may call it at each start. It requires admin permission for the queue.
 //
@@ -142,7 +140,7 @@ func (c *Client) DeclareQueue(ctx context.Context, queue string, settings Settin
 		TimeoutMs:           check.millis("Timeout", nonZero(settings.Timeout)),
 		VisibilityTimeoutMs: check.millis("VisibilityTimeout", nonZero(settings.VisibilityTimeout)),
 		MaxAttempts:         check.count("MaxAttempts", settings.MaxAttempts),
-		MaxRetryDelayMs:     check.millis("MaxRetryDelay", settings.MaxRetryDelay),
+		RetryDelaysMs:       check.retryDelays(settings.RetryDelays),
 		DelayMs:             check.millis("Delay", nonZero(settings.Delay)),
 		TtlMs:               check.millis("TTL", nonZero(settings.TTL)),
 		FairBy:              nonZero(settings.FairBy),
@@ -233,6 +231,14 @@ func (s *settingsCheck) millis(field string, duration *time.Duration) *uint64 {
 	}
 	s.err = firstError(s.err, checkDuration(field, *duration), checkUnit(field, *duration))
 	return pointer(millis(*duration))
+}
+
+func (s *settingsCheck) retryDelays(delays []time.Duration) (encoded []uint64) {
+	s.err = firstError(s.err, checkRetryDelays(delays))
+	for _, delay := range delays {
+		encoded = append(encoded, millis(delay))
+	}
+	return encoded
 }
 
 func (s *settingsCheck) largeCount(field string, value *int) *uint64 {

@@ -30,7 +30,7 @@ func TestEverySettingReachesTheBroker(t *testing.T) {
 	must(t, client.DeclareQueue(background, queue, vez.Settings{
 		PerTenant:    vez.Limits{Concurrency: vez.Int(0), Rate: vez.Float(1.5), Burst: vez.Float(2), Backlog: vez.Int(3)},
 		SharedLimits: []string{"api"}, Timeout: time.Minute, VisibilityTimeout: time.Hour, MaxAttempts: vez.Int(0),
-		MaxRetryDelay: vez.Duration(0), Delay: time.Second, TTL: 2 * time.Second, FairBy: "time", KeepOrder: true,
+		RetryDelays: []time.Duration{0, time.Second}, Delay: time.Second, TTL: 2 * time.Second, FairBy: "time", KeepOrder: true,
 		IdempotencyScope: "queue", OnFailure: vez.String("function on_failure(msg) end"), Paused: true,
 		PerLane: vez.LaneLimits{Concurrency: vez.Int(1), Rate: vez.Float(5)}, IdempotencyWindow: time.Minute,
 		DeadLetterQueue: "dead", Tags: map[string]string{"a": "b"}, Attributes: map[string]string{"c": "d"},
@@ -42,7 +42,7 @@ func TestEverySettingReachesTheBroker(t *testing.T) {
 	assertDeclared(t, object{"queue": queue}, `{
 		"perTenant": {"concurrency": 0, "rate": 1.5, "burst": 2, "backlog": "3"}, "requireTenant": true,
 		"sharedLimits": ["api"], "timeoutMs": "60000", "visibilityTimeoutMs": "3600000", "maxAttempts": 0,
-		"maxRetryDelayMs": "0", "delayMs": "1000", "ttlMs": "2000", "fairBy": "time", "keepOrder": true,
+		"retryDelaysMs": ["0", "1000"], "delayMs": "1000", "ttlMs": "2000", "fairBy": "time", "keepOrder": true,
 		"idempotencyScope": "queue", "onFailure": "function on_failure(msg) end", "paused": true,
 		"perLane": {"concurrency": 1, "rate": 5}, "idempotencyWindowMs": "60000", "deadLetterQueue": "dead",
 		"tags": {"a": "b"}, "attributes": {"c": "d"}}`)
@@ -54,6 +54,8 @@ func TestInvalidSettingIsRejectedByItsName(t *testing.T) {
 	queue, client := queueName(), newClient(t, vez.Options{})
 	for name, settings := range map[string]vez.Settings{
 		"Timeout":               {Timeout: 60},
+		"RetryDelays must have": {RetryDelays: []time.Duration{}},
+		"RetryDelays must be":   {RetryDelays: []time.Duration{1, 10}},
 		"TTL":                   {TTL: -time.Second},
 		"MaxAttempts":           {MaxAttempts: vez.Int(1 << 32)},
 		"PerTenant.Concurrency": {PerTenant: vez.Limits{Concurrency: vez.Int(-1)}},

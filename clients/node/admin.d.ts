@@ -138,7 +138,8 @@ export interface AdminCalls {
 
   /**
    * Retries the jobs that wait for their next attempt when the call starts. With `keep_order`, it ends the
-   * pauses that their retry delays have begun. Other pauses, limits and scheduled messages are not affected.
+   * pauses that their retry delays have begun. Other pauses, limits, snoozed jobs and scheduled messages are not
+   * affected.
    *
    * The broker works in small steps, and continues even if the caller no longer waits. Requires admin
    * permission for the queue.
@@ -172,6 +173,7 @@ export interface AdminCalls {
    *
    * NOT_FOUND: as for RetryMessage.
    * INVALID_ARGUMENT: the message is not a dead letter, or its original queue does not exist.
+   * ALREADY_EXISTS: an unfinished job holds its unique key (reason UNIQUE_KEY_CONFLICT).
    */
   redriveMessage(request?: Input<MessageRequest>): Promise<MessageResponse>;
 
@@ -201,10 +203,10 @@ export interface AdminCalls {
   listBatchMembers(request?: Input<ListBatchMembersRequest>): Promise<ListBatchMembersResponse>;
 
   /**
-   * Closes, releases, cancels or deletes a batch. Requires admin permission for the queue of the follow-up.
+   * Closes, releases or cancels a batch. Requires admin permission for the queue of the follow-up.
    *
    * NOT_FOUND: as for ListBatchMembers.
-   * INVALID_ARGUMENT: the action is missing, or would close or release a cancelled batch.
+   * INVALID_ARGUMENT: the action is missing.
    */
   changeBatch(request?: Input<ChangeBatchRequest>): Promise<ChangeBatchResponse>;
 
@@ -219,8 +221,12 @@ export interface AdminCalls {
   /**
    * Declares the schedules that an application wants in a queue. Schedules of the queue's previous declaration
    * end unless they are in this one. Other schedules are not affected. An unchanged schedule is not written
-   * again, and a paused one stays paused. If one schedule is rejected, nothing changes. Repeating the call is
-   * harmless. Requires admin permission for the queue.
+   * again, and a paused one stays paused. If one schedule is rejected, nothing changes. Publish and Cancel cannot
+   * change declared schedules. Requires admin permission for the queue.
+   *
+   * The newest declaration that a live process still holds applies. To hold a declaration, repeat the call every 30
+   * seconds. The broker recognizes the last 16 declarations by their content. One that it saw before the current
+   * one is superseded, until the current one has not been repeated for two minutes.
    *
    * NOT_FOUND: the queue does not exist.
    * INVALID_ARGUMENT: a message is not a valid schedule, or two have the same tenant and key.
@@ -651,6 +657,10 @@ export type RedriveResponse = {
    * Number of messages that were moved, or that would be moved in a dry run.
    */
   redriven: number;
+  /**
+   * Number of dead letters that stay, because an unfinished job holds their unique key. 0 in a dry run.
+   */
+  left: number;
 };
 
 export type ExplainRequest = {
@@ -908,6 +918,10 @@ export type DeclareSchedulesRequest = {
    * declared schedules. Omit headers that change between calls, such as trace context.
    */
   schedules: NewMessage[];
+  /**
+   * Applies the declaration even if it is superseded, and makes it the newest. For deployment scripts.
+   */
+  force: boolean;
 };
 
 export type DeclareSchedulesResponse = {
@@ -919,6 +933,10 @@ export type DeclareSchedulesResponse = {
    * Number of schedules that have ended, because they are no longer declared.
    */
   removed: number;
+  /**
+   * Whether nothing has changed, because another process holds a newer declaration.
+   */
+  superseded: boolean;
 };
 
 export type PurgeMessagesRequest = {
@@ -1279,9 +1297,10 @@ export type Settings = {
    */
   maxAttempts?: number;
   /**
-   * Queue: longest backoff before a retry, in milliseconds; 0 to retry at once.
+   * Queue: the delays before the first retry, the second, and so on, in milliseconds. The last one repeats. Empty is
+   * not set.
    */
-  maxRetryDelayMs?: number;
+  retryDelaysMs: number[];
   /**
    * Queue: delay of messages that have none of their own, in milliseconds.
    */
@@ -1407,7 +1426,7 @@ export type SettingDescription = {
    */
   targets: string[];
   /**
-   * `duration`, `integer`, `decimal`, `boolean`, `choice`, `list`, `script`, `queue` or `map`.
+   * `duration`, `durations`, `integer`, `decimal`, `boolean`, `choice`, `list`, `script`, `queue` or `map`.
    */
   type: string;
   /**
@@ -1809,7 +1828,8 @@ export type PeekedMessage = {
    */
   payloadBytes: number;
   /**
-   * Time until the lease expires or the message is due, in milliseconds. Absent if the message is pending.
+   * Time until the lease expires or the message is due, in milliseconds. Absent if the message is pending,
+   * blocked, or the follow-up of a closed batch.
    */
   remainingMs?: number;
   /**
@@ -1844,9 +1864,9 @@ export type PeekedMessage = {
   counts: BatchCounts | null;
   closed: boolean;
   /**
-   * For WAITING_FOR_BATCH: whether the batch was cancelled, and only holds its key until its last member ends.
+   * For SCHEDULED: whether it waits for the end of a running job with the same key, instead of a time.
    */
-  cancelled: boolean;
+  blocked: boolean;
   repeat: Repeat | null;
   nextRunMs: number;
   lastRunMs: number;
@@ -1861,6 +1881,10 @@ export type PeekedMessage = {
    * For RECURRING: the `place` of its unfinished run; empty for none.
    */
   runPlace: string;
+  /**
+   * For RECURRING: whether it is declared, so that only a declaration can change or end it.
+   */
+  declared: boolean;
   /**
    * For a run of a schedule: that schedule, and the planned time.
    */
@@ -1904,11 +1928,7 @@ export type BatchMember = {
 };
 
 export type BatchAction =
-  | 'BATCH_ACTION_UNSPECIFIED'
-  | 'BATCH_ACTION_CLOSE'
-  | 'BATCH_ACTION_RELEASE'
-  | 'BATCH_ACTION_CANCEL'
-  | 'BATCH_ACTION_DELETE';
+  'BATCH_ACTION_UNSPECIFIED' | 'BATCH_ACTION_CLOSE' | 'BATCH_ACTION_RELEASE' | 'BATCH_ACTION_CANCEL';
 
 export type ScheduleAction =
   'SCHEDULE_ACTION_UNSPECIFIED' | 'SCHEDULE_ACTION_RUN_NOW' | 'SCHEDULE_ACTION_PAUSE' | 'SCHEDULE_ACTION_RESUME';
@@ -1950,7 +1970,8 @@ export type NewMessage = {
   ttlMs?: number;
   /**
    * Identifies unfinished work, for Lookup and Cancel, up to 128 bytes; empty for none. An unfinished message
-   * holds its key within its queue and `tenant`, unless it has expired or been cancelled.
+   * holds its key within its queue and `tenant`, unless it has expired or been cancelled. Two jobs with the same key
+   * never run at the same time.
    */
   uniqueKey: string;
   /**
@@ -1958,10 +1979,9 @@ export type NewMessage = {
    */
   onConflict: OnConflict;
   /**
-   * Makes the message's ID its unique key, unless the producer or the queue's script chooses a key. Not allowed
-   * with an `idempotency_key`, because the first message with that key may have another unique key, or none.
+   * Lets Lookup and Cancel find the message by its ID. A unique key or `keep_ms` implies it.
    */
-  idAsKey: boolean;
+  handle: boolean;
   /**
    * With ON_CONFLICT_REPLACE: however often messages replace each other, the delay ends at the latest this long after
    * the first of them was accepted, in milliseconds. Starts anew after each delivery. At least
@@ -1987,21 +2007,22 @@ export type NewMessage = {
   /**
    * Makes the message a member of an open batch of jobs, which may have its follow-up in another queue.
    * Requires permission to produce for both queues. Fails with BATCH_CLOSED if the batch is not open.
-   * A member cannot have an idempotency key. It can only skip or replace a member of the same batch.
+   * A member cannot have an idempotency key. Batches can be nested eight deep.
    */
   batch: BatchRef | null;
   /**
    * Opens a batch of jobs, with this message as its follow-up; 0 for an ordinary message. The follow-up is
-   * delivered once the batch is closed and all members have ended. If that takes longer than this many
-   * milliseconds (up to ten years), it becomes a dead letter. It cannot have a delay or a time to live.
+   * delivered once the batch is closed and all members have ended. If the batch is open and gets no new member for
+   * this many milliseconds (up to ten years), its members are cancelled, and the follow-up becomes a dead letter.
+   * The follow-up cannot have a delay or a time to live.
    */
   batchTimeoutMs: number;
   /**
    * Makes the message a schedule. It is never delivered itself: whenever it is due, the server publishes a
-   * copy without a key, unless the previous copy has not ended. Publishing the key again with the same rule
-   * changes the content and keeps the next time. `ttl_ms` applies to each run. A schedule cannot have a delay,
-   * `batch`, `batch_timeout_ms` or `keep_ms`. Cancel ends it. A changed interval counts from the last run.
-   * Changing or cancelling a schedule also cancels a run that awaits a retry or is snoozed.
+   * copy without a key, unless the previous copy has not ended. Publishing the key again changes the schedule,
+   * which keeps its ID and its unfinished run, and with the same rule its next time. A changed interval counts from
+   * the last run. `ttl_ms` applies to each run. A schedule cannot have a delay, `batch`, `batch_timeout_ms` or
+   * `keep_ms`. Cancel ends it.
    */
   repeat: Repeat | null;
   /**
@@ -2301,7 +2322,7 @@ export type BatchCounts = {
    */
   failed: number;
   /**
-   * Cancelled, replaced, expired or purged.
+   * Cancelled, replaced, expired or purged, or skipped for a job outside the batch.
    */
   dropped: number;
   /**
@@ -2331,6 +2352,11 @@ export type Repeat = {
    * value, which is fixed for the schedule. At most one day, and at most the interval between runs.
    */
   jitterMs: number;
+  /**
+   * Makes up for runs that were missed during an outage or a long run: each planned time up to this many
+   * milliseconds ago gets a run, in order and one at a time. Up to ten years. With 0, an outage leaves one run.
+   */
+  catchUpMs: number;
 };
 
 /**
@@ -2367,8 +2393,8 @@ export type BatchRef = {
 };
 
 /**
- * What a publish does if its unique key is held. Ordinary messages, schedules and follow-ups never replace or
- * skip one of another kind: that is always a conflict.
+ * What a publish does if its unique key is held. A job only skips or replaces a job of its own `type`, and jobs,
+ * schedules and follow-ups never skip or replace each other. Anything else is a conflict.
  */
 export type OnConflict = 'ON_CONFLICT_FAIL' | 'ON_CONFLICT_SKIP' | 'ON_CONFLICT_REPLACE';
 

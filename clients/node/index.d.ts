@@ -53,13 +53,13 @@ export interface MessageOptions {
   /**
    * What happens if an unfinished message holds the `uniqueKey`. `fail`, the default, causes a VezError with the reason
    * `UNIQUE_KEY_CONFLICT`, `skip` keeps that message, and `replace` replaces it. A schedule always updates a schedule.
-   * Between an ordinary message, a schedule and a batch, a conflict always fails.
+   * Between jobs of different types, or between a job, a schedule and a batch, a conflict always fails.
    */
   onConflict?: 'fail' | 'skip' | 'replace';
 
   /**
-   * Whether a message without a key gets its ID as its unique key, for `lookup` and `cancel`. False by default, because
-   * keys cost throughput. With an `idempotencyKey`, a handle requires a `uniqueKey`.
+   * Whether `lookup` and `cancel` can find the message by its ID. False by default, because it costs throughput. A
+   * `uniqueKey` implies it.
    */
   handle?: boolean;
 
@@ -95,10 +95,19 @@ export interface MessageOptions {
    * At most a day, and at most the interval between runs.
    */
   jitterMs?: number;
+
+  /**
+   * A schedule makes up for the runs that it has missed within this time, in order and one at a time. By default, an
+   * outage leaves one run.
+   */
+  catchUpMs?: number;
 }
 
 export interface BatchOptions {
-  /** If the batch has not ended after this time, the follow-up becomes a dead letter: at least 1,000; 7 days by default. */
+  /**
+   * If the open batch gets no new member for this time, its members are cancelled, and the follow-up becomes a dead
+   * letter: at least 1,000; 7 days by default.
+   */
   timeoutMs?: number;
 }
 
@@ -126,9 +135,12 @@ export interface Counts {
   allSucceeded: boolean;
 }
 
-/** The answer of `lookup`. Nothing checks the types of the result and the progress at run time. */
+/**
+ * The answer of `lookup`. Nothing checks the types of the result and the progress at run time. Their integers above
+ * 2^53 are bigints.
+ */
 export interface Status<Result = unknown, Progress = unknown> {
-  /** Only a message with `keepMs` ends as `SUCCEEDED`, `DEAD`, `CANCELLED` or `EXPIRED`. Any other becomes `UNKNOWN`. */
+  /** Only a message with `keepMs` ends in one of the last five states. Any other becomes `UNKNOWN`. */
   state:
     | 'UNKNOWN'
     | 'SCHEDULED'
@@ -136,12 +148,12 @@ export interface Status<Result = unknown, Progress = unknown> {
     | 'RUNNING'
     | 'RETRYING'
     | 'WAITING_FOR_BATCH'
-    | 'CANCELLING' // A cancelled batch whose last member has not ended.
     | 'RECURRING'
     | 'SUCCEEDED'
     | 'DEAD'
     | 'CANCELLED'
-    | 'EXPIRED';
+    | 'EXPIRED'
+    | 'REPLACED';
 
   /** The ID of the message; empty if it is unknown. */
   id: string;
@@ -149,7 +161,7 @@ export interface Status<Result = unknown, Progress = unknown> {
   /** The number of failed attempts. */
   attempts: number;
 
-  /** The time until the message is due, its batch times out, or the schedule runs. */
+  /** The time until the message is due, its open batch times out, or the schedule runs. */
   dueInMs: number;
 
   /** The last value of `job.setProgress`. */
@@ -170,6 +182,7 @@ export interface Status<Result = unknown, Progress = unknown> {
   cron?: string;
   zone?: string;
   jitterMs?: number;
+  catchUpMs?: number;
   nextRun?: Date;
   lastRun?: Date;
   skippedRuns: number;
@@ -232,6 +245,9 @@ export interface JobTypeOptions<Input = unknown, Output = Input> extends Omit<
 
   /** How long a handler may run before it gets the stop signal, at least 1. It can only lower the queue's setting. */
   timeoutMs?: number;
+
+  /** The delays before the first retry, the second, and so on, in place of the queue's. */
+  retryDelaysMs?: readonly number[];
 }
 
 /** A kind of job. Producers pass its schema's input, and handlers get the output. */
@@ -308,8 +324,11 @@ export interface Settings {
   /** The number of failed attempts after which a message becomes a dead letter; 0 for no limit, 20 by default. */
   maxAttempts?: number;
 
-  /** The longest backoff: up to 7 days, 10 minutes by default. With 0, messages are retried at once. */
-  maxRetryDelayMs?: number;
+  /**
+   * The delays before the first retry, the second, and so on; the last one repeats. 1 to 16 delays of up to 7 days, by
+   * default 1 s, 10 s, 1 min, 5 min and 10 min. The broker adds jitter.
+   */
+  retryDelaysMs?: readonly number[];
 
   /** The delay of messages that have none of their own. */
   delayMs?: number;
@@ -346,14 +365,17 @@ export interface Settings {
   paused?: boolean;
 }
 
-/** Identifies a job for `lookup` and `cancel`. It is plain data, which another process can use. */
+/** Identifies a job for `lookup` and `cancel`. It is plain data: another process can pass `{ queue, tenant, id }`. */
 export interface Handle {
   readonly queue: string;
 
   /** The tenant with which the message was published. */
   readonly tenant?: string;
 
-  /** Undefined if the message has no key (see the option `handle`). `lookup` and `cancel` then reject with a TypeError. */
+  /** Means one job, and never a newer job with the same key. Takes precedence over `uniqueKey`. */
+  readonly id?: string;
+
+  /** Undefined if the message has no key. */
   readonly uniqueKey?: string;
 }
 
@@ -364,7 +386,13 @@ export interface Published extends Handle {
 
   /** `duplicate` means a known `idempotencyKey`; `skipped` and `replaced` result from `onConflict`. */
   readonly status: 'created' | 'duplicate' | 'skipped' | 'replaced';
+
+  /** If false, `lookup` and `cancel` reject with a TypeError. See the option `handle`. */
+  readonly hasHandle: boolean;
 }
+
+/** `DEAD` is only reported for a dead letter with `keepMs`. */
+export type CancelResult = 'CANCELLED' | 'RUNNING' | 'NOT_FOUND' | 'DEAD';
 
 /** Why a job should stop. The README says what becomes of its message. */
 export type StopReason = 'cancelled' | 'timeout' | 'lease_lost' | 'shutdown';
@@ -485,7 +513,7 @@ export interface Outcome {
  * `Retry-After`. Anything else, such as a bare number or a missing header, causes a TypeError, so that the job is
  * retried with a backoff. A negative duration counts as 0, and one of more than 7 days as 7 days.
  *
- * If the attempt counts, a header's delay is a minimum: the queue's backoff applies if it is longer.
+ * If the attempt counts, a header's delay is a minimum: the backoff applies if it is longer.
  */
 export type Duration =
   { days?: number; hours?: number; minutes?: number; seconds?: number; milliseconds?: number } | Date | string;
@@ -700,8 +728,8 @@ export class Client {
   ): Promise<Published & { uniqueKey: string }>;
 
   /**
-   * Returns the state of the newest message with this unique key and tenant. Waits up to `waitMs` for the job to end, and
-   * then returns its state, whatever it is. The outcome is only known if the message has `keepMs`.
+   * Returns the state of one job, or of the newest job with this unique key and tenant. Waits up to `waitMs` for the job
+   * to end, and then returns its state, whatever it is. The outcome is only known if the message has `keepMs`.
    * Rejects at once if `signal` aborts, with its reason, or if the client is closed.
    */
   lookup<Result = unknown, Progress = unknown>(
@@ -715,16 +743,12 @@ export class Client {
   ): Promise<Status<Result, Progress>>;
 
   /**
-   * Cancels the message, schedule or batch with this unique key and tenant. It is never delivered again, even after a
+   * Cancels one job, schedule or batch, or all jobs with this unique key and tenant. None starts again, even after a
    * leader change. `RUNNING` means that its handler is signalled at once, but may still finish.
    * If an answer is lost, the client repeats the call, so `NOT_FOUND` does not prove that the job has run.
    */
-  cancel(handle: Handle): Promise<'CANCELLED' | 'RUNNING' | 'NOT_FOUND'>;
-  cancel(
-    queue: string,
-    uniqueKey: string,
-    options?: { tenant?: string },
-  ): Promise<'CANCELLED' | 'RUNNING' | 'NOT_FOUND'>;
+  cancel(handle: Handle): Promise<CancelResult>;
+  cancel(queue: string, uniqueKey: string, options?: { tenant?: string }): Promise<CancelResult>;
 
   /**
    * Cancels all messages that a tenant has in a queue, and signals its running jobs to stop. Resolves to the number of
@@ -737,10 +761,14 @@ export class Client {
 
   /**
    * Declares the schedules of an existing queue as a set: up to 1,000 messages with `cron` or `everyMs`. Schedules of
-   * the previous declaration end unless they are in this one. Those from `publish` are not affected. Requires admin
-   * permission for the queue.
+   * the previous declaration end unless they are in this one. Those from `publish` are not affected, and neither
+   * `publish` nor `cancel` can change declared ones. Requires admin permission for the queue.
+   *
+   * The client holds the declaration until it is closed or declares the queue again. The newest declaration that a live
+   * process holds applies, so an old release that restarts only logs a warning. With `force`, which is for deployment
+   * scripts, the declaration applies in any case, and is not held.
    */
-  declareSchedules(queue: string, schedules: readonly Message[]): Promise<void>;
+  declareSchedules(queue: string, schedules: readonly Message[], options?: { force?: boolean }): Promise<void>;
 
   /** The calls that list, retry, redrive and stop jobs, with this client's API key, timeout and failover. */
   readonly admin: Admin;

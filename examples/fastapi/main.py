@@ -72,14 +72,14 @@ async def unavailable(request: Request, error: vez.VezError):
 async def ask(tenant: Name, prompt: str = Body(embed=True, max_length=50_000), wait: Seconds = 30):
     tokens = {"llm:tokens": len(prompt) // 4 + 500}
     published = await client.publish("prompts", {"prompt": prompt}, tenant=tenant, limits=tokens, keep=3600)
-    return await result(tenant, published.unique_key, wait)
+    return await result(tenant, published.id, wait)
 
 
-@app.get("/answers/{tenant}/{key}")
-async def result(tenant: Name, key: Name, wait: Seconds = 30):
-    status = await client.lookup("prompts", key, tenant=tenant, wait=wait)
+@app.get("/answers/{tenant}/{id}")
+async def result(tenant: Name, id: Name, wait: Seconds = 30):
+    status = await client.lookup("prompts", id=id, tenant=tenant, wait=wait)
     if status.state == "SUCCEEDED":
         return {"answer": status.result}
     if status.state in ("UNKNOWN", "DEAD", "CANCELLED", "EXPIRED"):
         raise HTTPException(404 if status.state == "UNKNOWN" else 502, status.error or status.state)
-    return JSONResponse({"state": status.state}, 202, {"Location": f"/answers/{tenant}/{key}"})
+    return JSONResponse({"state": status.state}, 202, {"Location": f"/answers/{tenant}/{id}"})

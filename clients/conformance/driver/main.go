@@ -38,6 +38,7 @@ type command struct {
 	Limit       string
 	ID          string
 	Drop        bool
+	Force       bool
 	Settings    settings
 	Payload     string
 	Members     []command
@@ -46,12 +47,13 @@ type command struct {
 }
 
 type settings struct {
-	VisibilityTimeoutMs time.Duration  `json:"visibility_timeout_ms"`
-	TimeoutMs           time.Duration  `json:"timeout_ms"`
-	MaxAttempts         *int           `json:"max_attempts"`
-	SharedLimits        []string       `json:"shared_limits"`
-	PerTenant           vez.Limits     `json:"per_tenant"`
-	PerLane             vez.LaneLimits `json:"per_lane"`
+	VisibilityTimeoutMs time.Duration   `json:"visibility_timeout_ms"`
+	TimeoutMs           time.Duration   `json:"timeout_ms"`
+	MaxAttempts         *int            `json:"max_attempts"`
+	RetryDelaysMs       []time.Duration `json:"retry_delays_ms"`
+	SharedLimits        []string        `json:"shared_limits"`
+	PerTenant           vez.Limits      `json:"per_tenant"`
+	PerLane             vez.LaneLimits  `json:"per_lane"`
 	Concurrency, Weight *int
 }
 
@@ -87,6 +89,8 @@ func (i invoice) Validate() error {
 var invoiceType = vez.JobType[invoice]{Name: "invoice-v2", Queue: "typed", MaxAttempts: 2, Timeout: 2 * time.Second}
 
 var paymentType = vez.JobType[struct{}]{Name: "payment", Queue: "typed", MaxAttempts: 1}
+
+var reminderType = vez.JobType[struct{}]{Name: "reminder", Queue: "typed", RetryDelays: []time.Duration{0, time.Hour}}
 
 type sample struct {
 	Title   string         `json:"title"`
@@ -193,6 +197,9 @@ func addEffects(job *vez.Job, name string) {
 		} else if lane != "" {
 			options = append(options, vez.Lane(lane))
 		}
+		if policy := job.Headers["then_on_conflict"]; policy != "" {
+			options = append(options, vez.OnConflict(vez.ConflictPolicy(policy)))
+		}
 		job.Chain(vez.NewMessage(queue, name+" next"+strings.Repeat(" ", number(job.Headers["then_bytes"])), options...))
 	}
 	if members := number(job.Headers["fan_out"]); members > 0 {
@@ -237,8 +244,8 @@ func handleInvoice(ctx context.Context, job *vez.Job, payload invoice) (any, err
 	return resultOf(job), handle(ctx, job, payload.Text, fmt.Sprintf("%d %s %s", payload.At.Unix(), payload.ID, payload.Amount))
 }
 
-func handlePayment(ctx context.Context, job *vez.Job, _ struct{}) error {
-	return handle(ctx, job, "payment", "")
+func handleWithoutFields(ctx context.Context, job *vez.Job, _ struct{}) error {
+	return handle(ctx, job, job.Type, "")
 }
 
 func handleUntyped(ctx context.Context, job *vez.Job) (any, error) {
@@ -445,13 +452,19 @@ func execute(ctx context.Context, client *vez.Client, order command) (event, err
 	var target vez.Handle = vez.Key{Queue: order.Queue, Tenant: order.Tenant, UniqueKey: order.UniqueKey}
 	if order.Handle {
 		target = last
+	} else if order.ID != "" {
+		target = vez.JobID{Queue: order.Queue, Tenant: order.Tenant, ID: order.ID}
 	}
 	switch order.Do {
 	case "declare_queue":
+		for i := range given.RetryDelaysMs {
+			given.RetryDelaysMs[i] *= time.Millisecond
+		}
 		return event{"declared": order.Queue}, client.DeclareQueue(ctx, order.Queue, vez.Settings{
 			VisibilityTimeout: given.VisibilityTimeoutMs * time.Millisecond,
 			Timeout:           given.TimeoutMs * time.Millisecond,
 			MaxAttempts:       given.MaxAttempts,
+			RetryDelays:       given.RetryDelaysMs,
 			SharedLimits:      given.SharedLimits,
 			PerTenant:         given.PerTenant,
 			PerLane:           given.PerLane,
@@ -492,6 +505,9 @@ func execute(ctx context.Context, client *vez.Client, order command) (event, err
 		var schedules []vez.Message
 		for _, each := range order.Members {
 			schedules = append(schedules, vez.NewMessage(each.Queue, each.Payload, optionsOf(each.Headers)...))
+		}
+		if order.Force {
+			return event{"declared": order.Queue}, client.ForceSchedules(ctx, order.Queue, schedules)
 		}
 		return event{"declared": order.Queue}, client.DeclareSchedules(ctx, order.Queue, schedules)
 	case "retry":
@@ -555,7 +571,8 @@ func main() {
 			if order.Do == "consume" {
 				var handler vez.Handler = vez.Returning(handleUntyped)
 				if order.Typed {
-					handler = vez.Route(invoiceType.Handler(vez.WithResult(handleInvoice)), paymentType.Handler(handlePayment))
+					handler = vez.Route(invoiceType.Handler(vez.WithResult(handleInvoice)),
+						paymentType.Handler(handleWithoutFields), reminderType.Handler(handleWithoutFields))
 				}
 				consumers.Add(1)
 				go func() {

@@ -34,6 +34,7 @@ class Attempt {
   hasBegun = false; // Whether its handler has been called.
   timeoutAt = Infinity;
   isLastOfType = false; // The broker does not know this, so a failure must be made permanent.
+  backoffMs; // The retry delay of its type.
   stopReason; // The first one, except that any other replaces lease_lost.
   graceEndsAt = Infinity;
   isAbandoned = false; // Whether it was settled while its handler still ran.

@@ -16,6 +16,7 @@ const { addHeaders, encode, encodeFollowUp, messageOf, outboxRow } = require('./
 const { checkMiddleware, withMiddleware } = require('./middleware.js');
 const { Nodes } = require('./nodes.js');
 const { Publisher } = require('./publisher.js');
+const { HeldSchedules } = require('./schedules.js');
 const settingsOf = require('./settings.js');
 const { traceSend } = require('./telemetry.js');
 const validate = require('./validate.js');
@@ -40,12 +41,12 @@ const WAIT_MS_MAX = 20_000;
 const LOOKUP_PAUSE_MS = 20;
 
 // Waiting cannot change these states.
-const FINAL = ['SUCCEEDED', 'DEAD', 'CANCELLED', 'EXPIRED', 'UNKNOWN', 'RECURRING'];
+const FINAL = ['SUCCEEDED', 'DEAD', 'CANCELLED', 'EXPIRED', 'REPLACED', 'UNKNOWN', 'RECURRING'];
 
 // The properties of a handle, including an open batch. A job is no handle: its tenant may not be the requested one.
-const HANDLE = { queue: undefined, tenant: '', uniqueKey: '', id: '', status: '', publish: undefined };
+const HANDLE = { queue: undefined, tenant: '', uniqueKey: '', id: '', status: '', hasHandle: true, publish: undefined };
 
-/** Returns the queue, tenant, key and options for `(handle, options)` or `(queue, uniqueKey, options)`. */
+/** Returns the queue, tenant, ID or key, and options for `(handle, options)` or `(queue, uniqueKey, options)`. */
 const targetOf = (method, [first, ...args], defaults) => {
   if (!validate.isObject(first)) {
     const [key, options = {}, ...rest] = args;
@@ -56,15 +57,18 @@ const targetOf = (method, [first, ...args], defaults) => {
   }
   const [options = {}, ...rest] = args;
   validate.noMore(`${method}(handle, options)`, Object.keys(defaults).length > 0 ? rest : args);
-  const { queue, tenant, uniqueKey } = validate.options('the handle', first, HANDLE);
-  if (!uniqueKey) {
-    throw new TypeError(
-      `${method} needs a handle with a unique key. Publish the message with handle: true or, if it has an ` +
-        'idempotencyKey, with a uniqueKey',
-    );
+  const { queue, tenant, uniqueKey, id, hasHandle } = validate.options('the handle', first, HANDLE);
+  if (!validate.boolean('hasHandle', hasHandle)) {
+    throw new TypeError(`${method} cannot find a message without a handle. Publish it with handle: true`);
   }
-  const given = validate.options('options', options, defaults);
-  return targetOf(method, [queue, uniqueKey, { ...given, tenant: tenant || undefined }], defaults);
+  if (!id && !uniqueKey) {
+    throw new TypeError(`${method} needs a handle with an id or a uniqueKey`);
+  }
+  const given = { ...validate.options('options', options, defaults), queue: validate.queue(queue) };
+  const job = id
+    ? { messageId: validate.identifier('id', id) }
+    : { uniqueKey: validate.identifier('uniqueKey', uniqueKey) };
+  return { ...given, ...job, tenant: validate.optional('tenant', tenant || undefined) };
 };
 
 /** Returns the name of an enum's value without its prefix. protobuf.js leaves an unknown value a number. */
@@ -89,6 +93,7 @@ const statusOf = (response) => ({
   cron: response.repeat?.cron || undefined,
   zone: response.repeat?.zone || undefined,
   jitterMs: response.repeat?.jitterMs || undefined,
+  catchUpMs: response.repeat?.catchUpMs || undefined,
   nextRun: response.nextRunMs ? new Date(response.nextRunMs) : undefined,
   lastRun: response.lastRunMs ? new Date(response.lastRunMs) : undefined,
   skippedRuns: response.skippedRuns,
@@ -125,6 +130,7 @@ class MessageStream extends Writable {
 class Client {
   #nodes;
   #publisher;
+  #schedules;
   #admin;
   #middleware;
   #onOutcome;
@@ -176,6 +182,7 @@ class Client {
     this.#timeoutMs = validate.number('timeoutMs', timeoutMs, 1, TIMER_MS_MAX);
     this.#nodes = new Nodes(address, apiKey, tls, this.#warn);
     this.#publisher = new Publisher(this.#nodes, this.#timeoutMs, idempotent, this.#warn);
+    this.#schedules = new HeldSchedules(this.#publisher, this.#nodes, this.#timeoutMs, this.#warn);
   }
 
   async declareQueue(queue, settings = {}, ...rest) {
@@ -195,13 +202,14 @@ class Client {
     await this.#declare(subject, { limit }, settingsOf.limit(settings));
   }
 
-  async declareSchedules(queue, schedules, ...rest) {
-    validate.noMore('declareSchedules(queue, schedules)', rest);
+  async declareSchedules(queue, schedules, options = {}, ...rest) {
+    validate.noMore('declareSchedules(queue, schedules, options)', rest);
     validate.queue(queue);
     if (!Array.isArray(schedules)) {
       validate.fail('schedules', 'an array of Messages', schedules);
     }
-    const request = { queue, schedules: [] };
+    const { force } = validate.options('options', options, { force: false });
+    const request = { queue, schedules: [], force: validate.boolean('force', force) };
     for (const [index, message] of schedules.entries()) {
       const encoded = encode(message);
       if (message.queue !== queue || !encoded.repeat) {
@@ -209,7 +217,7 @@ class Client {
       }
       request.schedules.push(encoded);
     }
-    await this.#publisher.call('VezAdmin/DeclareSchedules', request, isTransient);
+    await this.#schedules.declare(request);
   }
 
   async #declare(subject, target, settings) {
@@ -281,8 +289,8 @@ class Client {
   }
 
   async cancel(...args) {
-    const { queue, tenant, uniqueKey } = targetOf('cancel', args, {});
-    const request = { queue, uniqueKeys: [uniqueKey], tenant };
+    const { queue, tenant, uniqueKey, messageId } = targetOf('cancel', args, {});
+    const request = { queue, tenant, ...(messageId ? { messageIds: [messageId] } : { uniqueKeys: [uniqueKey] }) };
     const { results } = await this.#publisher.call('VezService/Cancel', request, isTransient);
     return nameOf(results[0], 'CANCEL_RESULT_');
   }
@@ -413,6 +421,7 @@ class Client {
   }
 
   async #close() {
+    this.#schedules.close();
     await Promise.allSettled([...this.#consumers].map((consumer) => consumer.shutDown()));
     heartbeat.forget(this);
     // Only now, because handlers may publish.

@@ -173,7 +173,7 @@ class Consumer {
     const machine = this.#machine;
     // It starts the span, which must not count towards the timeout, or delay the handler after the check of the lease.
     const execution = new Execution(this, attempt.delivery, this.#options, {
-      limit: (timeoutMs, isLastAttempt) => machine.limit(attempt, timeoutMs, isLastAttempt),
+      limit: (timeoutMs, isLastAttempt, backoffMs) => machine.limit(attempt, timeoutMs, isLastAttempt, backoffMs),
       progress: (value) => machine.progress(attempt, value),
     });
     if (machine.begin(attempt, clock())) {

@@ -10,7 +10,14 @@ const { Decline } = require('./verdicts.js');
 
 const ISSUES_SHOWN = 5;
 
-const DEFINITION = { queue: undefined, schema: undefined, maxAttempts: undefined, timeoutMs: undefined, ...OPTIONS };
+const DEFINITION = {
+  queue: undefined,
+  schema: undefined,
+  maxAttempts: undefined,
+  timeoutMs: undefined,
+  retryDelaysMs: undefined,
+  ...OPTIONS,
+};
 
 /** Omits the issue's message, in which some libraries quote the payload. */
 const describeIssue = ({ path = [], expected, code }) => {
@@ -78,11 +85,6 @@ const merge = (defaults, own) => {
       given[field] = own[field]; // These defaults cannot apply to a schedule.
     }
   }
-  if (given.keepMs && own.keepMs === undefined && given.idempotencyKey && !given.uniqueKey) {
-    throw new TypeError(
-      `Job type ${given.type} sets keepMs, so idempotencyKey requires a uniqueKey. Add one, or pass keepMs: 0`,
-    );
-  }
   labelAsJson(given.headers);
   return given;
 };
@@ -105,7 +107,11 @@ const guardPayloadFields = (job, payload) => {
 const jobType = (name, definition, ...rest) => {
   validate.noMore('jobType(name, options)', rest);
   validate.type(name);
-  const { queue, schema, maxAttempts, timeoutMs, ...given } = checkOptions('job type options', definition, DEFINITION);
+  const { queue, schema, maxAttempts, timeoutMs, retryDelaysMs, ...given } = checkOptions(
+    'job type options',
+    definition,
+    DEFINITION,
+  );
   const misplaced = ['uniqueKey', 'idempotencyKey', 'at', 'type'].find((field) => given[field] !== undefined);
   if (misplaced) {
     throw new TypeError(`${misplaced} is an option of a single message, and cannot be a default of a job type`);
@@ -120,6 +126,7 @@ const jobType = (name, definition, ...rest) => {
     maxAttempts: maxAttempts === undefined ? undefined : validate.integer('maxAttempts', maxAttempts, 1, 2 ** 32 - 1),
     timeoutMs:
       timeoutMs === undefined ? undefined : validate.number('timeoutMs', timeoutMs, 1, validate.DURATION_MS_MAX),
+    retryDelaysMs: retryDelaysMs === undefined ? [] : validate.retryDelays('retryDelaysMs', retryDelaysMs),
     warned: new Set(),
   };
   if (limits.maxAttempts === 1) {

@@ -26,12 +26,18 @@ class Stopped extends Error {
   }
 }
 
-/** Decodes a result or progress. A worker without this client may have sent other bytes, which are returned. */
+/**
+ * Decodes a result or progress, with unsafe integers as bigints. Returns the bytes if they are not JSON, or if a number
+ * would be rounded.
+ */
 const fromJson = (bytes) => {
+  if (!(bytes?.length > 0)) {
+    return undefined;
+  }
   try {
-    return JSON.parse(bytes);
+    return decode(bytes, true);
   } catch {
-    return bytes?.length > 0 ? bytes : undefined;
+    return bytes;
   }
 };
 

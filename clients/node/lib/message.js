@@ -31,6 +31,7 @@ const HABITS = Object.entries({
   name: 'Use a job type (jobType) to choose the handler, or uniqueKey to identify a single job',
   jobId: "Use uniqueKey, with onConflict: 'skip' to ignore a job that already exists",
   attempts: 'Set maxAttempts on the job type or the queue',
+  backoff: 'Set retryDelaysMs on the job type or the queue',
 });
 
 const checkOptions = (field, value, defaults) => {
@@ -83,6 +84,7 @@ const OPTIONS = {
   cron: undefined,
   zone: undefined,
   jitterMs: 0,
+  catchUpMs: 0,
 };
 
 /** Returns undefined unless the message is a schedule. */
@@ -106,13 +108,20 @@ const withJitter = (rule, jitterMs) => {
   return { ...rule, jitterMs: number('jitterMs', jitterMs, 0, Math.min(rule.everyMs ?? Infinity, JITTER_MS_MAX)) };
 };
 
+const withCatchUp = (rule, catchUpMs) => {
+  if (catchUpMs === 0) {
+    return rule;
+  }
+  if (!rule) {
+    throw new TypeError('catchUpMs is only for a schedule. Add cron or everyMs');
+  }
+  return { ...rule, catchUpMs: number('catchUpMs', catchUpMs, 0, DURATION_MS_MAX) };
+};
+
 /** The broker checks these too, but for `job.chain` only after the work is done, and never in a unit test. */
-const checkCombination = ({ uniqueKey, idempotencyKey, keepMs, maxDelayMs, repeat }, { onConflict, handle }) => {
+const checkCombination = ({ uniqueKey, keepMs, maxDelayMs, repeat }, { onConflict }) => {
   if (!uniqueKey && (repeat || onConflict !== 'fail')) {
     throw new TypeError(`uniqueKey is required for ${repeat ? 'a schedule' : `onConflict: '${onConflict}'`}`);
-  }
-  if (!uniqueKey && idempotencyKey && (keepMs || handle)) {
-    throw new TypeError('uniqueKey is required to combine idempotencyKey with keepMs or handle');
   }
   if (maxDelayMs && onConflict !== 'replace') {
     throw new TypeError("maxDelayMs requires a uniqueKey and onConflict: 'replace'");
@@ -146,11 +155,11 @@ const fieldsOf = (payload, given) => {
     ttlMs: given.ttlMs === undefined ? undefined : number('ttlMs', given.ttlMs, 0, DURATION_MS_MAX),
     uniqueKey: optional('uniqueKey', given.uniqueKey),
     onConflict: ON_CONFLICT.indexOf(given.onConflict) || undefined,
-    idAsKey: validate.boolean('handle', given.handle),
+    handle: validate.boolean('handle', given.handle) || undefined,
     maxDelayMs: number('maxDelayMs', given.maxDelayMs, 0, DURATION_MS_MAX),
     lane: given.lane === undefined || given.lane === '' ? given.lane : identifier('lane', given.lane),
     keepMs: number('keepMs', given.keepMs, 0, WEEK_MS) || undefined,
-    repeat: withJitter(repeat(given), given.jitterMs),
+    repeat: withCatchUp(withJitter(repeat(given), given.jitterMs), given.catchUpMs),
   };
   if (fields.onConflict < 0) {
     fail('onConflict', "'fail', 'skip' or 'replace'", given.onConflict);
@@ -191,8 +200,6 @@ class Message {
       const unfit = ['delayMs', 'maxDelayMs', 'ttlMs', ON_CONFLICT[encoded.onConflict] === 'replace' && 'onConflict'];
       unfit.filter((field) => INHERITED.get(this)?.includes(field)).forEach((field) => delete encoded[field]);
     }
-    const wantsKey = encoded.keepMs > 0 || encoded.idAsKey;
-    encoded.idAsKey = (wantsKey && !encoded.uniqueKey) || undefined;
     encoded.headers = { ...encoded.headers }; // Each publish adds its own trace.
     if (this.#atMs !== undefined) {
       encoded.delayMs = Math.max(0, this.#atMs - Date.now());
@@ -251,7 +258,6 @@ const encodeFollowUp = (message, options = {}) => {
   return {
     ...encoded,
     uniqueKey: encoded.uniqueKey || randomUUID({ disableEntropyCache: true }),
-    idAsKey: undefined,
     batchTimeoutMs: number('timeoutMs', timeoutMs, 1_000, DURATION_MS_MAX),
   };
 };

@@ -304,7 +304,7 @@ class QueueSender {
       : results.map((each, index) => this.#resultOf(each, this.#batch[index].message));
   }
 
-  #resultOf({ failure, messageId: id, status, uniqueKey }, { tenant }) {
+  #resultOf({ failure, messageId: id, status, uniqueKey, hasHandle }, { tenant }) {
     return failure
       ? ofFailure(failure)
       : {
@@ -313,6 +313,7 @@ class QueueSender {
           queue: this.#queue,
           tenant: tenant || undefined,
           uniqueKey: uniqueKey || undefined,
+          hasHandle: Boolean(hasHandle),
         };
   }
 

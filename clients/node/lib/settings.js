@@ -35,7 +35,7 @@ const ofQueue = group({
   timeoutMs: milliseconds,
   visibilityTimeoutMs: milliseconds,
   maxAttempts: count,
-  maxRetryDelayMs: milliseconds,
+  retryDelaysMs: validate.retryDelays,
   delayMs: milliseconds,
   ttlMs: milliseconds,
   fairBy: unicode,

@@ -141,10 +141,10 @@ class Settlements {
       this.#refused(item, status, now);
     } else if (!attempt.ack) {
       this.#conclude(attempt, attempt.nack ? (NACK_OUTCOMES[nackResult] ?? 'unknown') : 'released');
-    } else if (status === 'SETTLE_STATUS_CANCELLED') {
-      this.#shell.log('not_published', attempt);
-      this.#conclude(attempt, 'cancelled');
     } else {
+      if (status === 'SETTLE_STATUS_CANCELLED') {
+        this.#shell.log('not_published', attempt);
+      }
       this.#conclude(attempt, 'succeeded');
     }
   }

@@ -335,11 +335,12 @@ class WorkerStateMachine {
 
   // Running jobs
 
-  /** The job's type has a timeout, 0 for none, or allows no further attempt. */
-  limit(attempt, timeoutMs, isLastAttempt) {
+  /** The job's type has a timeout, 0 for none, allows no further attempt, or has a retry delay. */
+  limit(attempt, timeoutMs, isLastAttempt, backoffMs) {
     if (attempt.hasSlot) {
       attempt.limitTime(timeoutMs);
       attempt.isLastOfType ||= isLastAttempt;
+      attempt.backoffMs = backoffMs ?? attempt.backoffMs;
     }
   }
 
@@ -382,6 +383,7 @@ class WorkerStateMachine {
     if (attempt.isLastOfType && usesAttempt(nack.verdict)) {
       nack.verdict = { permanent: {} };
     }
+    nack.backoffMs = attempt.backoffMs; // With any verdict, because an invalid one becomes an ordinary failure.
     if (nack.abandoned || nack.verdict?.decline) {
       nack.jobType = type;
     }

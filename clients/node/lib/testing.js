@@ -31,7 +31,7 @@ const deliver = (queue, sent, { attempts, isLastAttempt, stopReason, counts, pro
   const metadata = { queue, tenant: 'default', lane: sent.lane, attempts };
   const timestamps = { publishedAt: { seconds: Date.now() / 1_000, nanos: 0 } };
   const message = { ...sent, id: randomUUID(), payload: Buffer.from(sent.payload), metadata, timestamps };
-  const uniqueKey = sent.idAsKey ? message.id : sent.uniqueKey;
+  const { uniqueKey } = sent;
   const delivery = { message, uniqueKey, keepsResult: sent.keepMs > 0, lastAttempt: isLastAttempt, counts };
   delivery.run = sent.repeat && { schedule: uniqueKey, plannedMs: Date.now() };
   const controller = new AbortController();
@@ -56,12 +56,12 @@ const checkConflicts = (requests) => {
   const kinds = new Map();
   const skipped = new Set();
   for (const { queue, messages } of requests) {
-    for (const { uniqueKey, onConflict = 0, repeat, opens, batch } of messages) {
+    for (const { uniqueKey, type = '', onConflict = 0, repeat, opens, batch } of messages) {
       if (!uniqueKey || skipped.has(batch)) {
         continue;
       }
       const key = `unique key ${uniqueKey} in queue ${queue}`;
-      const kind = repeat ? 'schedule' : opens ? 'batch' : 'message';
+      const kind = repeat ? 'schedule' : `${opens ? 'batch' : 'job'} ${type}`;
       if (!kinds.has(key)) {
         kinds.set(key, kind);
       } else if (kinds.get(key) !== kind || (!repeat && ON_CONFLICT[onConflict] === 'fail')) {

@@ -15,7 +15,7 @@ class TypeLimits {
   #warn;
   #onLimit;
 
-  /** `onLimit` takes the type's timeout, 0 for none, and whether this is its last attempt. */
+  /** `onLimit` takes the type's timeout, 0 for none, whether this is its last attempt, and its retry delay, if any. */
   constructor(delivery, warn, onLimit) {
     this.#delivery = delivery;
     this.#warn = warn;
@@ -29,7 +29,11 @@ class TypeLimits {
     const isDeadLetter = message.headers['vez-attempts'] !== undefined;
     const maxAttempts = !isDeadLetter && this.#applies(type, 'maxAttempts') ? type.maxAttempts : Infinity;
     const remaining = maxAttempts - message.metadata.attempts;
-    this.#onLimit(timeoutMs, remaining <= 1);
+    this.#onLimit(
+      timeoutMs,
+      remaining <= 1,
+      type.retryDelaysMs[message.metadata.attempts] ?? type.retryDelaysMs.at(-1),
+    );
     if (remaining <= 0) {
       throw new Permanent(`the job has used all ${maxAttempts} attempts of its type`);
     }

@@ -6,6 +6,8 @@ const { inspect, types } = require('node:util');
 
 // Limits of the broker.
 const DURATION_MS_MAX = 315_360_000_000;
+const RETRY_DELAYS_MAX = 16;
+const RETRY_DELAY_MS_MAX = 604_800_000;
 const USED_KEYS_MAX = 100;
 const USED_BYTES_MAX = 32 * 1024;
 const USED_MAX = 1_000_000_000;
@@ -47,6 +49,14 @@ const number = (field, value, min, max) => {
 
 const integer = (field, value, min, max) =>
   number(field, value, min, max) === value ? value : fail(field, 'an integer', value, RangeError);
+
+const retryDelays = (field, value) => {
+  if (!Array.isArray(value) || value.length < 1 || value.length > RETRY_DELAYS_MAX) {
+    const Type = Array.isArray(value) ? RangeError : TypeError;
+    fail(field, `an array of 1 to ${RETRY_DELAYS_MAX} delays, such as [0] to retry at once`, value, Type);
+  }
+  return Array.from(value, (each, index) => number(`${field}[${index}]`, each, 0, RETRY_DELAY_MS_MAX));
+};
 
 const boolean = (field, value) => (typeof value === 'boolean' ? value : fail(field, 'true or false', value));
 
@@ -173,6 +183,7 @@ module.exports = {
   options,
   queue,
   record,
+  retryDelays,
   show,
   type,
   unicode,

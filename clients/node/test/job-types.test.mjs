@@ -118,7 +118,8 @@ describe('a job type', () => {
       [() => mail.message(MAIL, { type: 'sms' }), /type must be omitted/],
       [() => mail.message(MAIL, { headers: new Map() }), /headers/],
       [() => mail.handler((job, payload, done) => done()), /callback/],
-      [() => define({ keepMs: 1_000 }).message(1, { idempotencyKey: 'k' }), /type t sets keepMs.*keepMs: 0/],
+      [() => define({ retryDelaysMs: [] }), /retryDelaysMs must be an array of 1 to 16/],
+      [() => define({ retryDelaysMs: [1, -1] }), /retryDelaysMs\[1\] must be at least 0/],
       [() => route(), /at least one/],
       [() => route(mail), /handler must be a function/],
       [() => route(mail.handler(echo), route(mail.handler(echo))), /one handler for job type mail/],
@@ -178,7 +179,7 @@ describe('a job type', () => {
   });
 
   it('applies its limits through a wrapper, and still handles the dead letter', async (t) => {
-    const [log, client, queue] = [logOf(t), clientOf(t), await createQueue({ maxRetryDelayMs: 0 })];
+    const [log, client, queue] = [logOf(t), clientOf(t), await createQueue({ retryDelaysMs: [0] })];
     const slow = jobType('slow', { queue, maxAttempts: 2, timeoutMs: 1 });
     const runs = [];
     const handler = slow.handler(async (job) => {
@@ -214,6 +215,7 @@ it('run dead-letters a job whose messages conflict', async () => {
     ['permanent', keyed(), keyed()],
     ['permanent', schedule, keyed({ onConflict: 'skip' })],
     ['ack', keyed(), keyed({ onConflict: 'skip' }), keyed({}, 'other')],
+    ['permanent', keyed({ type: 'ship' }), keyed({ type: 'bill', onConflict: 'skip' })],
     ['ack', schedule, schedule],
   ]) {
     assert.equal((await run((job) => messages.forEach((each) => job.chain(each)), keyed())).verdict, expected);

@@ -5,6 +5,7 @@ import { describe, it } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Message } from 'vez-client';
 import { createJob, run } from 'vez-client/testing';
+import { fromJson } from '../lib/job.js';
 import { clientOf, createQueue, depth, logOf, program, until } from './support/index.mjs';
 
 const MESSAGE = new Message('q', 'x');
@@ -138,6 +139,12 @@ describe('a job', () => {
     );
   });
 
+  it('has a result whose numbers are never rounded', () => {
+    assert.deepEqual(fromJson(Buffer.from('{"id":9223372036854775809}')), { id: 9223372036854775809n });
+    const decimal = Buffer.from('0.12345678901234567890123');
+    assert.equal(fromJson(decimal), decimal);
+  });
+
   it('continues at its checkpoint, and reads its counts', async () => {
     const state = { progress: { page: 2 }, counts: { failed: 1 } };
     assert.equal(
@@ -191,7 +198,7 @@ describe('a batch', () => {
     assert.equal(await state(), 'WAITING_FOR_BATCH');
 
     await assert.rejects(ended, { reason: 'TENANT_BACKLOG_FULL' });
-    assert.equal(await state(), 'CANCELLING');
+    assert.equal(await state(), 'UNKNOWN');
   });
 
   it('leaves the existing batch alone if it is skipped, and fails if it is cancelled', async (t) => {

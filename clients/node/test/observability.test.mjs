@@ -81,7 +81,7 @@ test('logs the first failure and the dead letter as errors, with fields', async 
     warn: () => lines.push(['warn', err.message, fields]),
     error: () => lines.push(['error', err.message, fields]),
   });
-  const queue = await createQueue({ maxAttempts: 3, maxRetryDelayMs: 0 });
+  const queue = await createQueue({ maxAttempts: 3, retryDelaysMs: [0] });
   const client = clientOf(t, { logger: { warn() {}, error() {}, child } });
   client.consume(queue, fail);
   const { id } = await outcomeOf(client, queue, '', { type: 'mail', tenant: 'acme' });
@@ -135,7 +135,7 @@ test('starts no jobs while too many calls of the hook are pending', async (t) =>
 });
 
 test('the documented recipe reports to Sentry, with nothing from another job', async (t) => {
-  const queue = await createQueue({ maxAttempts: 4, maxRetryDelayMs: 0 });
+  const queue = await createQueue({ maxAttempts: 4, retryDelaysMs: [0] });
   const [, documented] = /```js\n(import \* as Sentry.*?)```/s.exec(await readFile(`${PACKAGE}/README.md`, 'utf8'));
   const source = `${documented}
     const events = [];

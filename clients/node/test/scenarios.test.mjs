@@ -72,6 +72,7 @@ const itemOf = (kind, value) => {
   const lease = String(value.leaseId ?? value);
   const verdict = ['snooze', 'permanent', 'pause', 'decline'].find((name) => value[name]);
   const notes = [value.retryAfter && 'retry_after', verdict, value.abandoned && 'abandoned', value.jobType];
+  notes.push(value.backoffMs >= 0 && `after${value.backoffMs}ms`);
   notes.push(value.progress?.toString(), value.workedMs && `${value.workedMs}ms`);
   return { kind, lease, text: joined([`${kind}=${lease}`, ...notes], ':') };
 };
@@ -138,7 +139,8 @@ const play = ([header, ...lines]) => {
       answer: () => response.settled.push(answerOf(unanswered.shift() ?? [], options)),
       stop: () => response.stopped.push(Buffer.from(first)),
       begin: () => begin(attempt, false),
-      limit: () => machine.limit(attempt, millis(options.timeout), 'last' in options),
+      limit: () =>
+        machine.limit(attempt, millis(options.timeout), 'last' in options, options.backoff && millis(options.backoff)),
       progress: () => machine.progress(attempt, Buffer.from(options.value)),
       return: () => machine.returned(attempt, { ack: { publish: options.publish ? [{}] : [] }, size }, now),
       fail: () => machine.returned(attempt, { nack, size }, now),

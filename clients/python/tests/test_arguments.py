@@ -123,7 +123,7 @@ def test_rejects_invalid_consumer(field, value):
         ("publish", ["q", vez.Message("q", b"")], "pass it alone"),
         ("publish", [vez.Message("q", b""), None], "payload"),
         ("cancel", ["an ID"], "result of publish()"),
-        ("cancel", [vez.Published("id", "created", "q", "", "key"), "other"], "handle"),
+        ("cancel", [vez.Published("id", "created", "q", "", "key", True), "other"], "handle"),
         *(("publish_all", [each], "messages") for each in ("", "ab", b"", b"ab", {b"a": 1}, vez.Message("q", b""))),
         *(("cancel", ["q", each], "unique_key") for each in (*NOT_TEXTS, "", ["a"])),
         ("cancel", [None, "name"], "queue"),

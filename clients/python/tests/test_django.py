@@ -82,7 +82,7 @@ class Tasks:
 
     def __init__(self, broker, backend="vez.django.Backend", **options):
         self.broker, self.queue = broker, uuid.uuid4().hex
-        queues = {self.queue: {"max_attempts": 2, "max_retry_delay": 0}}
+        queues = {self.queue: {"max_attempts": 2, "retry_delays": [0]}}
         options = {"client": {"address": broker.address}, "queues": queues, **options}
         self.settings = override_settings(
             TASKS={"default": {"BACKEND": backend, "QUEUES": [self.queue], "OPTIONS": options}}
@@ -297,13 +297,13 @@ SCHEDULES = []
 
 def test_worker_declares_schedules_while_it_frees_their_key(tasks):
     default_task_backend.options["schedules"] = {tasks.queue: f"{__name__}.SCHEDULES"}
-    SCHEDULES[:] = [tasks(add, unique_key="nightly", cron="0 2 * * *").message(1, 2)]
+    SCHEDULES[:] = [tasks(add, unique_key="nightly", cron="0 2 * * *", catch_up=60).message(1, 2)]
     tasks(add, unique_key="nightly", delay=0.5).enqueue(1, 2)
     client = default_task_backend.client
 
     def close_once_declared():
         with client:
-            wait_until(lambda: client.lookup(tasks.queue, "nightly").state == "RECURRING")
+            wait_until(lambda: client.lookup(tasks.queue, "nightly").catch_up)
 
     with ThreadPoolExecutor() as pool:
         declared = pool.submit(close_once_declared)
@@ -441,6 +441,32 @@ def test_keys_schedules_and_cancellation(tasks):
     assert (add.get_result(first.id).status, tasks.drain()) == (TaskResultStatus.FAILED, 0)
     with pytest.raises(TypeError, match="lain"):
         tasks(add, lain="x")
+
+
+def test_result_of_a_replaced_task_does_not_reach_the_newer_one(tasks):
+    older, newer = (tasks(add, unique_key="k", on_conflict="replace").enqueue(1, each) for each in range(2))
+    assert (older.cancel(), tasks.drain()) == ("NOT_FOUND", 1)
+    older.refresh()
+    newer.refresh()
+    assert (older.status, older.errors[0].traceback, newer.return_value) == (TaskResultStatus.FAILED, "replaced", 2)
+
+
+def test_message_without_a_key_has_a_result(tasks):
+    default_task_backend.declare(tasks.queue)
+    result_id = count.result_id(default_task_backend.client.publish(tasks(count, tenant="acme").message()))
+    tasks.drain()
+    assert count.get_result(result_id).return_value == result_id
+
+
+@vez.django.task(retry_delays=[3_600])
+def fail_patiently():
+    raise OSError("down")
+
+
+def test_task_has_its_own_retry_delays(tasks):
+    tasks(fail_patiently, unique_key="k").enqueue()
+    assert tasks.drain() == 1
+    assert default_task_backend.client.lookup(tasks.queue, "k").due_in.total_seconds() > 1_000
 
 
 @task(takes_context=True)

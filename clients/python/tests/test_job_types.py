@@ -221,6 +221,14 @@ def test_run_dead_letters_a_job_whose_messages_conflict(first, second, verdict):
     assert testing.run(handler, ping.message({})).verdict == verdict
 
 
+def test_run_dead_letters_a_job_whose_message_would_skip_another_type():
+    def handler(job):
+        for name in ("ship", "bill"):
+            job.chain(vez.Message("q", "", type=name, unique_key="k", on_conflict="skip"))
+
+    assert testing.run(handler, ping.message({})).verdict == "permanent"
+
+
 def test_options_replace_or_extend_the_defaults():
     job_type = vez.JobType("t", dict, queue="q", ttl=1, keep=1, delay=1, limits={"a": 1, "b": 1})
     _, sent = _message.encode(job_type.message({}, keep=2, at=INVOICE.at.replace(year=2000), limits={"b": 2}))
@@ -234,7 +242,10 @@ def test_options_replace_or_extend_the_defaults():
         (lambda: vez.JobType("t", dict, queue="q", unique_key="k"), "one message"),
         (lambda: vez.JobType("t", dict, queue="q", max_attempts=0), "max_attempts"),
         (lambda: vez.JobType("t", dict, queue="q", retries=3), "unknown option. Expected one of: max_attempts"),
-        (lambda: vez.JobType("t", dict, queue="q", keep=1).message({}, idempotency_key="k"), "type t sets keep"),
+        (lambda: vez.JobType("t", dict, queue="q", retry_delays=[]), "1 to 16 delays"),
+        (lambda: vez.JobType("t", dict, queue="q", retry_delays=[3_600_000]), "at most 7 days"),
+        (lambda: vez.JobType("t", dict, queue="q", retry_delays=10), "a list of durations"),
+        (lambda: vez.Client().cancel("q", "k", id="1"), "cannot be combined"),
         (lambda: vez.Client().lookup({"queue": "q", "unique_key": "k"}), "pass vez.Published"),
         (lambda: vez.Client().publish(ping, {}), r"job_type\.message\(payload\)"),
         (lambda: ping.message({}, type="other"), "type cannot be set"),
@@ -305,7 +316,7 @@ def test_counted_failure_of_the_last_attempt_is_permanent(error, first, last):
 )
 def test_worker_applies_the_limits_of_a_type(broker, client, queue, function, error):
     job_type = vez.JobType("t", dict, queue=queue, max_attempts=2, timeout=0.05, keep=60)
-    client.declare_queue(queue, max_retry_delay=0)
+    client.declare_queue(queue, retry_delays=[0])
     client.consume(queue, job_type.handler(function))
     status = client.lookup(client.publish(job_type.message({})), wait=PATIENCE)
     assert (status.state, status.attempts) == ("DEAD", 2)

@@ -18,7 +18,7 @@ from vez import _publisher, testing
     ("options", "field"),
     [
         ({"keep": 3_600_000}, "keep"),
-        ({"keep": 60, "idempotency_key": "k"}, "unique_key"),
+        ({"catch_up": 60}, "catch_up"),
         ({"every": 0.5, "unique_key": "n"}, "every"),
         ({"every": 60}, "unique_key"),
         ({"every": 60, "cron": "* * * * *", "unique_key": "n"}, "every, cron and zone"),
@@ -26,7 +26,6 @@ from vez import _publisher, testing
         ({"jitter": 60}, "jitter"),
         ({"every": 60, "jitter": 61, "unique_key": "n"}, "jitter"),
         ({"cron": "0 9 * * *", "jitter": 86_401, "unique_key": "n"}, "jitter"),
-        ({"handle": True, "idempotency_key": "k"}, "unique_key"),
         ({"on_conflict": "skip"}, "unique_key"),
         ({"max_delay": 5, "unique_key": "n"}, "max_delay"),
         ({"every": 60, "unique_key": "n", "on_conflict": "skip"}, "on_conflict"),
@@ -228,7 +227,7 @@ def test_stop_job_is_not_repeated_after_a_broken_connection(client, proxy, queue
         reasons[-1] = job.stop_reason
         job.check_stop()
 
-    client.declare_queue(queue, visibility_timeout=1, max_retry_delay=0)
+    client.declare_queue(queue, visibility_timeout=1, retry_delays=[0])
     published = client.publish(queue, "x")
     consumer = client.consume(queue, handler)
     wait_until(lambda: reasons)
@@ -332,7 +331,7 @@ def test_member_times_out_without_holding_up_other_tenants(broker, client, queue
             for member in messages_for(queue, range(1_000)):
                 batch.publish(member)
             producer.publish(queue, "x", tenant="zenith")
-    assert (raised.value.reason, client.lookup(batch).state) == ("TENANT_BACKLOG_FULL", "CANCELLING")
+    assert (raised.value.reason, client.lookup(batch).state) == ("TENANT_BACKLOG_FULL", "UNKNOWN")
     assert broker.temporary.drain(queue, lambda job: None) == 1
 
 

@@ -145,7 +145,7 @@ def test_sentry_gets_the_first_failure_and_the_dead_letter(python, integrations)
         sentry_sdk.init("http://key@127.0.0.1:1/1", transport=Local, integrations=[INTEGRATIONS])
         mail = vez.JobType("mail", dict, queue=queue, max_attempts=4, keep=60)
         with client:
-            client.declare_queue(queue, max_retry_delay=0)
+            client.declare_queue(queue, retry_delays=[0])
             client.consume(queue, mail.handler(lambda job, payload: payload["to"]))
             published = client.publish(mail.message({}, tenant="acme"))
             assert client.lookup(published, wait=20).state == "DEAD"

@@ -15,7 +15,7 @@ import vez
 
 def test_reports_duplicates(client, queue):
     first, second = (client.publish(queue, b"", idempotency_key="key") for _ in range(2))
-    assert (first.status, second) == ("created", vez.Published(first.id, "duplicate", queue, "", ""))
+    assert (first.status, second) == ("created", vez.Published(first.id, "duplicate", queue, "", "", False))
 
 
 @pytest.mark.parametrize("delay", [-0.001, -1e12, timedelta(seconds=-5)])

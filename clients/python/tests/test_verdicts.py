@@ -83,7 +83,7 @@ def test_finds_verdict_of_a_task_group():
     [(vez.RetryAfter("1"), 1), (vez.Snooze(1), 0), (vez.Pause(1), 1), (vez.Pause(1, "api"), 0)],
 )
 def test_broker_applies_verdict(client, queue, verdict, attempts):
-    client.declare_queue(queue, max_attempts=2, max_retry_delay=0, shared_limits=["api"])
+    client.declare_queue(queue, max_attempts=2, retry_delays=[0], shared_limits=["api"])
     jobs = SimpleQueue()
     client.consume(queue, lambda job: jobs.put((time.monotonic(), job)) or throw(verdict))
     client.publish(queue, b"")

@@ -69,7 +69,8 @@ class Scenario:
         elif event == "begin":
             self.begin(attempt, quietly=False)
         elif event == "limit":
-            machine.limit(attempt, micros(options.get("timeout", "0s")) // 1000, "last" in options)
+            backoff_ms = micros(options["backoff"]) // 1000 if "backoff" in options else None
+            machine.limit(attempt, micros(options.get("timeout", "0s")) // 1000, "last" in options, backoff_ms)
         elif event == "progress":
             machine.progress(attempt, options["value"].encode())
         elif event == "return":
@@ -130,6 +131,7 @@ class Scenario:
         items = [("ack", each, []) for each in settle.acks]
         for each in settle.nacks:
             notes = [each.WhichOneof("verdict"), each.abandoned and "abandoned", each.job_type]
+            notes += [each.HasField("backoff_ms") and f"after{each.backoff_ms}ms"]
             items.append(("nack", each.lease_id, [*notes, each.worked_ms and f"{each.worked_ms}ms"]))
         items += [("extend", each.lease_id, [each.progress.decode()]) for each in settle.extends]
         items += [("done", each.lease_id, [each.worked_ms and f"{each.worked_ms}ms"]) for each in settle.done]

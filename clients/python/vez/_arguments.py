@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import math
 import sys
-from collections.abc import Mapping
+from collections.abc import Mapping, Sequence
 from datetime import datetime, timedelta, timezone
 from decimal import Decimal
 from numbers import Real
@@ -13,6 +13,8 @@ from typing import Any
 # The broker's limits.
 _SECONDS_MAX = 315_360_000
 _QUEUE_BYTES_MAX = 255
+_RETRY_DELAYS_MAX = 16
+_RETRY_DELAY_MS_MAX = 604_800_000
 
 
 def wrong_type(field: str, expected: str, value: object) -> TypeError:
@@ -91,6 +93,19 @@ def millis(field: str, value: object, least: float = 0) -> int:
     """Returns a duration in milliseconds, 0 for a negative one. Rounds up, so that a message is never early."""
     duration = seconds(field, value, least)
     return max(1, math.ceil(round(duration * 1_000, 3))) if duration > 0 else 0
+
+
+def retry_delays(value: object) -> list[int]:
+    """Returns the retry delays of a queue or a job type in milliseconds."""
+    if not isinstance(value, Sequence) or isinstance(value, (str, bytes)):
+        raise wrong_type("retry_delays", "a list of durations, such as [1, 10, 60]", value)
+    delays = [millis(f"retry_delays[{index}]", each) for index, each in enumerate(value)]
+    if not 1 <= len(delays) <= _RETRY_DELAYS_MAX or max(delays) > _RETRY_DELAY_MS_MAX:
+        raise ValueError(
+            f"retry_delays must have 1 to {_RETRY_DELAYS_MAX} delays of at most 7 days (604800 seconds), but is "
+            f"{value!r:.200}. To retry at once, use [0]"
+        )
+    return delays
 
 
 def until(field: str, value: object) -> float:

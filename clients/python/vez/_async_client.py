@@ -86,9 +86,9 @@ class AsyncClient:
         """Declares a shared limit. See `Client.declare_limit`."""
         await _in_daemon_thread(partial(self._client.declare_limit, name, **settings))
 
-    async def declare_schedules(self, queue: str, schedules: Iterable[Message]) -> None:
+    async def declare_schedules(self, queue: str, schedules: Iterable[Message], *, force: bool = False) -> None:
         """Declares the schedules of a queue as a set. See `Client.declare_schedules`."""
-        await _in_daemon_thread(partial(self._client.declare_schedules, queue, schedules))
+        await _in_daemon_thread(partial(self._client.declare_schedules, queue, schedules, force=force))
 
     @overload
     async def publish(self, message: Message, /) -> Published: ...
@@ -115,20 +115,31 @@ class AsyncClient:
         return AsyncBatch(self._client.batch(follow_up, timeout=timeout))
 
     async def lookup(
-        self, target: Handle | str, /, unique_key: str = "", *, tenant: str = "", wait: float | timedelta = 0
+        self,
+        target: Handle | str,
+        /,
+        unique_key: str = "",
+        *,
+        id: str = "",
+        tenant: str = "",
+        wait: float | timedelta = 0,
     ) -> Status:
         """Returns the state of a message, and can wait for it to end. See `Client.lookup`."""
         left = _arguments.seconds("wait", wait)
         deadline = time.monotonic() + left
         while True:  # In steps, so that the thread of a cancelled call ends soon.
-            step = partial(self._client.lookup, target, unique_key, tenant=tenant, wait=min(left, WAIT_SECONDS_MAX))
+            step = partial(
+                self._client.lookup, target, unique_key, id=id, tenant=tenant, wait=min(left, WAIT_SECONDS_MAX)
+            )
             status, left = await _in_daemon_thread(step), deadline - time.monotonic()
             if status.state in FINAL or left <= 0:
                 return status
 
-    async def cancel(self, target: Handle | str, /, unique_key: str = "", *, tenant: str = "") -> CancelResult:
+    async def cancel(
+        self, target: Handle | str, /, unique_key: str = "", *, id: str = "", tenant: str = ""
+    ) -> CancelResult:
         """Cancels a message or batch. See `Client.cancel`."""
-        return await asyncio.to_thread(self._client.cancel, target, unique_key, tenant=tenant)
+        return await asyncio.to_thread(self._client.cancel, target, unique_key, id=id, tenant=tenant)
 
     async def cancel_all(self, queue: str, tenant: str) -> int:
         """Cancels all messages of a tenant. See `Client.cancel_all`."""

@@ -53,6 +53,7 @@ class Attempt:
     has_begun = False  # Whether its handler has been called.
     timeout_at = NEVER
     is_last_of_type = False  # The broker does not know this, so a failure must be made permanent.
+    backoff_ms: int | None = None  # The retry delay of its type.
     stop_reason: StopReason | None = None  # The first one, except that any other replaces lease_lost.
     grace_ends_at = NEVER
     is_abandoned = False  # Whether it was settled while its handler still ran.

@@ -40,13 +40,14 @@ from ._outcomes import OutcomeHook
 from ._proto import admin_pb2, service_pb2, settings_pb2
 from ._publisher import Publisher
 from ._runners import Runner, Threads
+from ._schedules import HeldSchedules
 from ._settings import LimitSettings, QueueSettings, TenantSettings
 from ._status import FINAL, Status, name_of, status_of
 
 if TYPE_CHECKING:
     from typing_extensions import Unpack
 
-CancelResult = Literal["CANCELLED", "RUNNING", "NOT_FOUND"]
+CancelResult = Literal["CANCELLED", "RUNNING", "NOT_FOUND", "DEAD"]
 Handle = Union[Published, Batch, AsyncBatch]
 
 _LOG = logging.getLogger("vez")
@@ -126,6 +127,7 @@ class Client:
         self._lock = threading.RLock()  # Reentrant, because a signal handler may call close().
         self._is_green = _process.is_green()
         self._consumers: list[Shell] = []
+        self._schedules = HeldSchedules(self._call)
         self._is_closing = False
 
     def _new_publisher(self) -> Publisher:
@@ -172,19 +174,23 @@ class Client:
         target = settings_pb2.Target(limit=_required("name", name))
         self._declare(f"Shared limit {name}", target, _settings.encode(LimitSettings, settings))
 
-    def declare_schedules(self, queue: str, schedules: Iterable[Message]) -> None:
+    def declare_schedules(self, queue: str, schedules: Iterable[Message], *, force: bool = False) -> None:
         """Declares the schedules of an existing queue as a set: up to 1,000 messages with ``cron`` or ``every``.
 
-        Schedules of the previous declaration end unless they are in this one. Those from `publish` are not affected.
-        It requires admin permission for the queue.
+        Schedules of the previous declaration end unless they are in this one. Those from `publish` are not affected,
+        and neither `publish` nor `cancel` can change declared ones. It requires admin permission for the queue.
+
+        The client holds the declaration until it is closed or declares the queue again. The newest declaration that a
+        live process holds applies, so an old release that restarts only logs a warning. With `force`, which is for
+        deployment scripts, the declaration applies in any case, and is not held.
         """
         queue = _arguments.queue_name(queue)
-        request = admin_pb2.DeclareSchedulesRequest(queue=queue)
+        request = admin_pb2.DeclareSchedulesRequest(queue=queue, force=_arguments.boolean("force", force))
         for index, (own_queue, message) in enumerate(encode_all(schedules)):
             if own_queue != queue or not message.HasField("repeat"):
                 raise ValueError(f"schedules[{index}] must be a message for queue {queue} with cron or every")
             request.schedules.append(message)
-        self._call("VezAdmin/DeclareSchedules", request, admin_pb2.DeclareSchedulesResponse)
+        self._schedules.declare(request)
 
     @overload
     def publish(self, message: Message, /) -> Published: ...
@@ -254,8 +260,8 @@ class Client:
         """Returns a batch of jobs for a ``with`` block.
 
         The block publishes the members, which start at once. Its end waits until all are durable, and closes the batch.
-        The follow-up is delivered when all members have ended, and has their ``job.counts``. If that takes longer than
-        `timeout` (at least a second), it becomes a dead letter.
+        The follow-up is delivered when all members have ended, and has their ``job.counts``. If the open batch gets no
+        new member for `timeout` (at least a second), its members are cancelled, and the follow-up is a dead letter.
 
         If the block raises an exception, or a member is not accepted, the batch is cancelled, and the error is raised.
         Members that have not started are dropped. A member that meets a full backlog waits up to the client's timeout.
@@ -264,15 +270,23 @@ class Client:
         return Batch(self._publisher, self._send, self._headers, follow_up, timeout)
 
     def lookup(
-        self, target: Handle | str, /, unique_key: str = "", *, tenant: str = "", wait: float | timedelta = 0
+        self,
+        target: Handle | str,
+        /,
+        unique_key: str = "",
+        *,
+        id: str = "",
+        tenant: str = "",
+        wait: float | timedelta = 0,
     ) -> Status:
-        """Returns the state of the newest message with a unique key. Takes a handle, or a queue, key and tenant.
+        """Returns the state of a job. Takes a handle, or a queue and tenant with either an `id` or a `unique_key`.
 
-        Waits up to `wait` for the job to end, and then returns its state, whatever it is. The outcome and the result of
-        a job are only known if its message has ``keep``. Raises ValueError for a handle without a key.
+        A handle or an ID means one job, and a key means the newest job that has it. Waits up to `wait` for the job to
+        end, and then returns its state, whatever it is. The outcome and the result of a job are only known if its
+        message has ``keep``. Raises ValueError for a `Published` that is not a handle.
         """
-        queue, unique_key, tenant = _locate(target, unique_key, tenant)
-        request = service_pb2.LookupRequest(queue=queue, unique_key=unique_key, tenant=tenant)
+        queue, unique_key, id, tenant = _locate(target, unique_key, id, tenant)
+        request = service_pb2.LookupRequest(queue=queue, unique_key=unique_key, message_id=id, tenant=tenant)
         left = _arguments.seconds("wait", wait)
         deadline = time.monotonic() + left
         while True:
@@ -284,15 +298,16 @@ class Client:
             time.sleep(_LOOKUP_PAUSE_SECONDS)
             left = max(0, deadline - time.monotonic())
 
-    def cancel(self, target: Handle | str, /, unique_key: str = "", *, tenant: str = "") -> CancelResult:
-        """Cancels the message or batch that holds a unique key. The arguments and errors are as for `lookup`.
+    def cancel(self, target: Handle | str, /, unique_key: str = "", *, id: str = "", tenant: str = "") -> CancelResult:
+        """Cancels a job, batch or schedule. The arguments are as for `lookup`, but a key covers all its jobs.
 
-        Returns ``"CANCELLED"``, ``"NOT_FOUND"``, or ``"RUNNING"`` if a worker has the message. Its handler then gets
-        the stop signal at once, but may still finish. If an answer is lost, the client repeats the call, so
-        ``"NOT_FOUND"`` does not prove that the job has run.
+        Returns ``"CANCELLED"``, ``"NOT_FOUND"``, ``"DEAD"`` for a dead letter with ``keep``, or ``"RUNNING"`` if a
+        worker has the message. Its handler then gets the stop signal at once, but may still finish. If an answer is
+        lost, the client repeats the call, so ``"NOT_FOUND"`` does not prove that the job has run.
         """
-        queue, unique_key, tenant = _locate(target, unique_key, tenant)
-        request = service_pb2.CancelRequest(queue=queue, unique_keys=[unique_key], tenant=tenant)
+        queue, unique_key, id, tenant = _locate(target, unique_key, id, tenant)
+        request = service_pb2.CancelRequest(queue=queue, tenant=tenant)
+        (request.message_ids if id else request.unique_keys).append(id or unique_key)
         results = self._call("VezService/Cancel", request, service_pb2.CancelResponse).results
         return cast(CancelResult, name_of(service_pb2.CancelResult, next(iter(results), 0), "CANCEL_RESULT_"))
 
@@ -406,6 +421,7 @@ class Client:
         if _process.is_forked():
             return
         self._stop()
+        self._schedules.close()
         if self._publisher.is_in_callback or self._is_in_handler:
             threading.Thread(target=self.close, name="vez-close", daemon=True).start()
             return
@@ -503,29 +519,31 @@ def encode_all(messages: Iterable[Message]) -> list[tuple[str, service_pb2.NewMe
     return [_message.encode(each) for each in messages]
 
 
-def _locate(target: Handle | str, unique_key: str, tenant: str) -> tuple[str, str, str]:
-    """Returns the queue, the unique key and the tenant for a lookup or cancellation."""
+def _locate(target: Handle | str, unique_key: str, id: str, tenant: str) -> tuple[str, str, str, str]:
+    """Returns the queue, the unique key, the ID and the tenant for a lookup or cancellation. Key or ID is empty."""
     if isinstance(target, (Batch, AsyncBatch)):
         target = target.published
     if isinstance(target, Published):
-        if unique_key or tenant:
-            raise TypeError("unique_key and tenant cannot be combined with a handle, which contains both")
-        if not target.unique_key:
+        if unique_key or id or tenant:
+            raise TypeError("unique_key, id and tenant cannot be combined with a handle, which identifies its job")
+        if not target.has_handle:
             raise ValueError(
-                "This message has no unique key, so it cannot be looked up or cancelled. Publish it with "
-                "handle=True or, if it has an idempotency key, with unique_key"
+                "This message has no handle, so it cannot be looked up or cancelled. Publish it with handle=True"
             )
-        return target.queue, target.unique_key, target.tenant
+        return target.queue, "" if target.id else target.unique_key, target.id, target.tenant
     if not isinstance(target, str):
         raise TypeError(
             f"queue must be a string or a handle, not {type(target).__name__}. For a stored handle, pass "
-            "vez.Published(**fields), or its queue, unique_key and tenant as separate arguments"
+            "vez.Published(**fields), or its queue, id and tenant as separate arguments"
         )
-    if unique_key == "":
-        raise ValueError("unique_key is missing. Pass the result of publish(), or a queue and a unique key")
+    if unique_key == "" and id == "":
+        raise ValueError("unique_key is missing. Pass the result of publish(), or a queue with a unique key or id=")
+    if unique_key != "" and id != "":
+        raise TypeError("unique_key and id cannot be combined. An ID means one job, and a key the jobs that have it")
     return (
         _arguments.queue_name(target),
         _arguments.text("unique_key", unique_key, bytes_max=NAME_BYTES_MAX),
+        _arguments.text("id", id, bytes_max=NAME_BYTES_MAX),
         _arguments.text("tenant", tenant, bytes_max=NAME_BYTES_MAX),
     )
 

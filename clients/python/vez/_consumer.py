@@ -193,9 +193,9 @@ class Shell:
                 _child.current.job_begins()
             return may_begin
 
-    def limit(self, attempt: Attempt, timeout_ms: int, is_last_attempt: bool) -> None:
+    def limit(self, attempt: Attempt, timeout_ms: int, is_last_attempt: bool, backoff_ms: int | None) -> None:
         with self._lock:
-            self._machine.limit(attempt, timeout_ms, is_last_attempt)
+            self._machine.limit(attempt, timeout_ms, is_last_attempt, backoff_ms)
 
     def progress(self, attempt: Attempt, value: bytes) -> None:
         with self._lock:

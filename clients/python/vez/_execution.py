@@ -22,7 +22,7 @@ class Events(Protocol):
 
     def begin(self, attempt: Attempt) -> bool: ...
 
-    def limit(self, attempt: Attempt, timeout_ms: int, is_last_attempt: bool) -> None: ...
+    def limit(self, attempt: Attempt, timeout_ms: int, is_last_attempt: bool, backoff_ms: int | None) -> None: ...
 
     def progress(self, attempt: Attempt, value: bytes) -> None: ...
 
@@ -93,9 +93,9 @@ class Execution:
             _LOG.warning("%s: %s. The attempt does not count.", self.observation.subject, text)
             self.end(HandlerResult("snooze", error=TimeoutError(text), _text=text))
 
-    def limit(self, timeout_ms: int, is_last_attempt: bool) -> None:
+    def limit(self, timeout_ms: int, is_last_attempt: bool, backoff_ms: int | None) -> None:
         if attempt := self._attempt:
-            self._events.limit(attempt, timeout_ms, is_last_attempt)
+            self._events.limit(attempt, timeout_ms, is_last_attempt, backoff_ms)
 
     def progress(self, value: bytes) -> None:
         if attempt := self._attempt:

@@ -69,7 +69,7 @@ class AttemptLimits:
 class Worker(Protocol):
     """Learns at once what a running handler reports."""
 
-    def limit(self, timeout_ms: int, is_last_attempt: bool) -> None: ...
+    def limit(self, timeout_ms: int, is_last_attempt: bool, backoff_ms: int | None) -> None: ...
 
     def progress(self, value: bytes) -> None: ...
 
@@ -324,7 +324,7 @@ class Verdict(Exception):
     ``Retry-After``. A negative one counts as 0. One of more than 7 days is logged, and counts as 7 days. A verdict with
     an invalid argument, such as None or a Unix timestamp, is logged and counts as an ordinary failure.
 
-    If the attempt counts, a header's delay is a minimum: the queue's backoff applies if it is longer.
+    If the attempt counts, a header's delay is a minimum: the backoff applies if it is longer.
     """
 
 

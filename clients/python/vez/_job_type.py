@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import logging
+from collections.abc import Sequence
 from datetime import timedelta
 from typing import TYPE_CHECKING, Any, Callable, Generic, TypeVar
 
@@ -36,6 +37,7 @@ class JobType(Generic[_Payload]):
         queue: the queue of its messages.
         max_attempts: at least 1. It can only lower the queue's setting.
         timeout: for each attempt, in seconds or as a ``timedelta``. It can only lower the queue's setting.
+        retry_delays: the delays before the first retry, the second, and so on, in place of the queue's.
         defaults: options for each `Message`, except for ``unique_key`` and ``idempotency_key``. A schedule or a
             follow-up omits those that it cannot have.
     """
@@ -48,6 +50,7 @@ class JobType(Generic[_Payload]):
         queue: str,
         max_attempts: int | None = None,
         timeout: float | timedelta | None = None,
+        retry_delays: Sequence[float | timedelta] | None = None,
         **defaults: Unpack[MessageOptions],
     ) -> None:
         self.name = _message.type_name("name", name)
@@ -56,13 +59,13 @@ class JobType(Generic[_Payload]):
             0 if max_attempts is None else _arguments.integer("max_attempts", max_attempts, 1, 2**31 - 1)
         )
         self._timeout_ms = 0 if timeout is None else _arguments.millis("timeout", timeout, least=0.001)
+        self._retry_delays_ms = [] if retry_delays is None else _arguments.retry_delays(retry_delays)
         if keys := defaults.keys() & {"unique_key", "idempotency_key"}:
             raise TypeError(f"{min(keys)} identifies one message, not a job type. Pass it to message()")
         if unknown := defaults.keys() - MessageOptions.__annotations__.keys():
             known = sorted(MessageOptions.__annotations__.keys() - {"unique_key", "idempotency_key", "type"})
-            raise TypeError(
-                f"{min(unknown)}: unknown option. Expected one of: max_attempts, timeout, {', '.join(known)}"
-            )
+            expected = ", ".join(["max_attempts", "timeout", "retry_delays", *known])
+            raise TypeError(f"{min(unknown)}: unknown option. Expected one of: {expected}")
         self._defaults = defaults
         self._build(b"", {"unique_key": "any"})  # Validates the defaults, some of which require a key.
         self._codec = DictCodec() if payload is dict else PydanticCodec(payload)
@@ -105,15 +108,6 @@ class JobType(Generic[_Payload]):
         if options.get("cron") or options.get("every"):
             for field in inherited & {"at", "delay", "max_delay", "keep", "on_conflict"}:
                 merged.pop(field, None)
-        if (
-            "keep" in inherited
-            and merged.get("keep")
-            and merged.get("idempotency_key")
-            and not merged.get("unique_key")
-        ):
-            raise ValueError(
-                f"Job type {self.name} sets keep, so idempotency_key requires a unique_key. Add one, or pass keep=0"
-            )
         if "at" in options or "delay" in options:
             inherited.discard("delay")
             merged.update(at=options.get("at"), delay=options.get("delay"))
@@ -139,8 +133,9 @@ class JobType(Generic[_Payload]):
                 "max_attempts" if has_more_attempts else "timeout",
             )
         is_last = 0 < self._max_attempts <= job.attempts + 1 and not (has_more_attempts or is_dead_letter)
-        if (worker := job._effects.worker) and (is_last or self._timeout_ms):
-            worker.limit(self._timeout_ms, is_last)
+        delays = self._retry_delays_ms
+        if (worker := job._effects.worker) and (is_last or self._timeout_ms or delays):
+            worker.limit(self._timeout_ms, is_last, delays[min(job.attempts, len(delays) - 1)] if delays else None)
         if is_last:
             job.is_last_attempt = limits.is_last_of_type = True
             if job.attempts >= self._max_attempts:

@@ -56,6 +56,7 @@ class MessageOptions(TypedDict, total=False):
     cron: str | None
     zone: str | None
     jitter: float | timedelta | None
+    catch_up: float | timedelta | None
 
 
 class Message:
@@ -80,9 +81,9 @@ class Message:
         type: the name of its `JobType`, by which a `route` chooses the handler; empty for none.
         unique_key: identifies unfinished work within the queue and tenant, at most 128 bytes; empty for none.
         on_conflict: what happens if an unfinished message holds the unique key. "fail" raises `UniqueKeyConflict`,
-            "skip" keeps the existing message, and "replace" replaces it.
-        handle: whether a message without a unique key gets its ID as its key, for ``lookup`` and ``cancel``.
-            Keys cost throughput. A message with an idempotency key needs a unique key instead.
+            "skip" keeps the existing message, and "replace" replaces it. A message of another type always conflicts.
+        handle: whether ``lookup`` and ``cancel`` can find the message by its ID, which costs throughput. A unique key
+            implies it.
         max_delay: with "replace": however often messages replace each other, the delay ends at the latest this long
             after the first of them was accepted. Unlimited by default.
         lane: at most 128 bytes; empty for none. The lanes of a tenant take turns, and have the queue's ``per_lane``
@@ -94,9 +95,11 @@ class Message:
         zone: the time zone of `cron`, such as "Europe/Berlin"; UTC by default.
         jitter: delays each run of a schedule by a fixed offset below this duration, so that many schedules are not
             due at once. At most a day, and at most the interval between runs.
+        catch_up: a schedule makes up for the runs that it has missed within this time, in order and one at a time. By
+            default, an outage leaves one run.
     """
 
-    __slots__ = ("_at", "_fields", "_handle", "_headers", "_inherited", "_queue")
+    __slots__ = ("_at", "_fields", "_headers", "_inherited", "_queue")
 
     def __init__(
         self,
@@ -121,6 +124,7 @@ class Message:
         cron: str | None = None,
         zone: str | None = None,
         jitter: float | timedelta | None = None,
+        catch_up: float | timedelta | None = None,
         **unknown: NoReturn,
     ) -> None:
         if habits := unknown.keys() & _HABITS:
@@ -133,7 +137,6 @@ class Message:
                 f"{min(unknown)}: unknown option. Expected one of: {', '.join(MessageOptions.__annotations__)}"
             )
         self._queue = _arguments.queue_name(queue)
-        self._handle = _arguments.boolean("handle", handle)
         self._headers = {} if headers is None else _arguments.mapping("headers", headers)
         for key, each in self._headers.items():
             _arguments.text(f"headers[{key!r}]", each)
@@ -141,6 +144,8 @@ class Message:
         for field, text in (("tenant", tenant), ("idempotency_key", idempotency_key), ("unique_key", unique_key)):
             if text != "":
                 self._fields[field] = _arguments.text(field, text, bytes_max=NAME_BYTES_MAX)
+        if _arguments.boolean("handle", handle):
+            self._fields["handle"] = True
         if lane is not None:
             self._fields["lane"] = _arguments.text("lane", lane, bytes_max=NAME_BYTES_MAX)
         if type != "":
@@ -165,6 +170,10 @@ class Message:
             self._fields["repeat"] = _repeat(every, cron, zone)
         if jitter is not None:
             _set_jitter(self._fields.get("repeat"), jitter)
+        if catch_up is not None and (catch_up_ms := _arguments.millis("catch_up", catch_up)):
+            if "repeat" not in self._fields:
+                raise ValueError("catch_up is only for a schedule. Add cron or every")
+            self._fields["repeat"].catch_up_ms = catch_up_ms
         if at is not None:
             if delay is not None:
                 raise ValueError("at and delay cannot be combined")
@@ -193,11 +202,8 @@ class Message:
             raise ValueError("max_delay is only allowed with on_conflict='replace'")
         if "repeat" in fields and on_conflict == "skip":
             raise ValueError("on_conflict must not be 'skip' for a schedule, which always updates the existing one")
-        if "unique_key" not in fields:
-            if "repeat" in fields or on_conflict != "fail":
-                raise ValueError("unique_key is required for a schedule, and for on_conflict")
-            if "idempotency_key" in fields and (self._handle or fields.get("keep_ms")):
-                raise ValueError("unique_key is required to combine idempotency_key with keep or handle")
+        if "unique_key" not in fields and ("repeat" in fields or on_conflict != "fail"):
+            raise ValueError("unique_key is required for a schedule, and for on_conflict")
 
 
 @dataclasses.dataclass(frozen=True)
@@ -209,7 +215,9 @@ class Published:
         status: "created", or "replaced" if the message has replaced another. Nothing was stored if it is "skipped" (the
             unique key is held) or "duplicate" (the idempotency key is known).
         queue, tenant: as they were published.
-        unique_key: empty if the message has none (see the option ``handle``). It then cannot be looked up or cancelled.
+        unique_key: empty if the message has none.
+        has_handle: whether the job can be looked up and cancelled (see the option ``handle``). A handle means this one
+            job, and never a newer job with the same key.
     """
 
     id: str
@@ -217,6 +225,7 @@ class Published:
     queue: str
     tenant: str
     unique_key: str
+    has_handle: bool
 
 
 def type_name(field: str, value: object) -> str:
@@ -235,8 +244,6 @@ def encode(message: Message) -> tuple[str, service_pb2.NewMessage]:
     _check_header_count(encoded)
     if message._at:
         encoded.delay_ms = _arguments.millis("at", _arguments.until("at", message._at))
-    if not encoded.unique_key:
-        encoded.id_as_key = encoded.keep_ms > 0 or message._handle
     return message.queue, encoded
 
 
@@ -286,8 +293,7 @@ def make_follow_up(message: service_pb2.NewMessage, source: Message, timeout: fl
     if message.idempotency_key:
         raise ValueError("idempotency_key is not allowed for a batch. Use unique_key with on_conflict='skip'")
     if message.on_conflict == service_pb2.ON_CONFLICT_REPLACE:
-        raise ValueError("on_conflict must not be 'replace' for a batch. Cancel the old batch, and wait for it to end")
-    message.id_as_key = False
+        raise ValueError("on_conflict must not be 'replace' for a batch. Cancel the old batch first")
     message.unique_key = message.unique_key or str(uuid.uuid4())
     message.batch_timeout_ms = _arguments.millis("timeout", timeout, least=1)
 

@@ -135,7 +135,8 @@ class _Outgoing:
         return self.first is previous.first and (self.first is None or self.position > previous.position)
 
     def published(self, queue: str, result: service_pb2.PublishResult) -> Published:
-        return Published(result.message_id, _STATUSES[result.status], queue, self.message.tenant, result.unique_key)
+        status, tenant = _STATUSES[result.status], self.message.tenant
+        return Published(result.message_id, status, queue, tenant, result.unique_key, result.has_handle)
 
 
 class Publisher:

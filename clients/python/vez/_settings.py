@@ -53,7 +53,8 @@ class QueueSettings(TypedDict, total=False):
         timeout: how long a handler may run before it gets the stop signal. Unlimited by default.
         visibility_timeout: how long the jobs of a crashed worker stay leased: 1 second to 12 hours, by default 30 s.
         max_attempts: failed attempts after which a message becomes a dead letter; 0 for no limit, 20 by default.
-        max_retry_delay: the longest backoff: up to 7 days, 10 minutes by default. With 0, messages are retried at once.
+        retry_delays: the delays before the first retry, the second, and so on; the last one repeats. 1 to 16 delays of
+            up to 7 days, by default ``[1, 10, 60, 300, 600]``. The broker adds jitter.
         dead_letter_queue: the queue that gets the dead letters; ``QUEUE.dlq`` by default.
         delay: the delay of messages that have none of their own; 0 by default.
         ttl: the time to live of messages that have none of their own; no expiry by default.
@@ -75,7 +76,7 @@ class QueueSettings(TypedDict, total=False):
     timeout: float | timedelta | None
     visibility_timeout: float | timedelta | None
     max_attempts: int | None
-    max_retry_delay: float | timedelta | None
+    retry_delays: Sequence[float | timedelta] | None
     delay: float | timedelta | None
     ttl: float | timedelta | None
     fair_by: Literal["messages", "time"] | None
@@ -141,7 +142,9 @@ def _fields(message: Any, prefix: str, settings: Mapping[str, Any]) -> dict[str,
         path, field = prefix + name, message.DESCRIPTOR.fields_by_name.get(name)
         if value is None:
             continue
-        if field is None:
+        if name == "retry_delays":
+            fields["retry_delays_ms"] = _arguments.retry_delays(value)
+        elif field is None:
             fields[name + "_ms"] = _arguments.millis(path, value)
         elif name in ("per_tenant", "per_lane"):
             kind = Limits if name == "per_tenant" else LaneLimits

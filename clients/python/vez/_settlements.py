@@ -108,10 +108,9 @@ class Settlements:
             self._conclude(attempt, "released")
         elif not attempt.is_acked:
             self._conclude(attempt, _NACK_OUTCOMES.get(nack_result, "unknown"))
-        elif status == pb.SETTLE_STATUS_CANCELLED:
-            self._shell.log("not_published", attempt)
-            self._conclude(attempt, "cancelled")
         else:
+            if status == pb.SETTLE_STATUS_CANCELLED:
+                self._shell.log("not_published", attempt)
             self._conclude(attempt, "succeeded")
 
     def _refused(self, item: Item, status: int, now: Now) -> None:

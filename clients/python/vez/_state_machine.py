@@ -300,11 +300,13 @@ class WorkerStateMachine:
 
     # Running jobs
 
-    def limit(self, attempt: Attempt, timeout_ms: int, is_last_attempt: bool) -> None:
-        """The job's type has a timeout, 0 for none, or allows no further attempt."""
+    def limit(self, attempt: Attempt, timeout_ms: int, is_last_attempt: bool, backoff_ms: int | None) -> None:
+        """The job's type has a timeout, 0 for none, allows no further attempt, or has a retry delay."""
         if attempt.has_slot:
             attempt.limit_time(timeout_ms)
             attempt.is_last_of_type |= is_last_attempt
+            if backoff_ms is not None:
+                attempt.backoff_ms = backoff_ms
 
     def progress(self, attempt: Attempt, value: bytes) -> None:
         if attempt.has_slot:
@@ -335,6 +337,8 @@ class WorkerStateMachine:
         job_type = attempt.delivery.message.type[:128]
         if attempt.is_last_of_type and uses_attempt(nack):
             nack.permanent.SetInParent()
+        if attempt.backoff_ms is not None:  # With any verdict, because an invalid one becomes an ordinary failure.
+            nack.backoff_ms = attempt.backoff_ms
         if nack.abandoned or nack.HasField("decline"):
             nack.job_type = job_type
         is_new = job_type not in self._declined_types and len(self._declined_types) < _DECLINED_TYPES_MAX

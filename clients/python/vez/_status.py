@@ -1,4 +1,4 @@
-"""What the broker knows about a message with a unique key."""
+"""What the broker knows about a job with a handle."""
 
 from __future__ import annotations
 
@@ -11,7 +11,7 @@ from ._message import from_json
 from ._proto import service_pb2
 
 # Waiting cannot change these states.
-FINAL = {"SUCCEEDED", "DEAD", "CANCELLED", "EXPIRED", "UNKNOWN", "RECURRING"}
+FINAL = {"SUCCEEDED", "DEAD", "CANCELLED", "EXPIRED", "REPLACED", "UNKNOWN", "RECURRING"}
 
 
 @dataclass(frozen=True)
@@ -34,16 +34,15 @@ class Status:
 
     Attributes:
         state: "SCHEDULED", "PENDING", "RUNNING", "RETRYING", "WAITING_FOR_BATCH" or "RECURRING". A message with
-            ``keep`` ends as "SUCCEEDED", "DEAD", "CANCELLED" or "EXPIRED". Any other key is "UNKNOWN". A cancelled
-            batch is "CANCELLING" until its last member has ended.
+            ``keep`` ends as "SUCCEEDED", "DEAD", "CANCELLED", "EXPIRED" or "REPLACED". Any other becomes "UNKNOWN".
         id: the ID of the message; empty if it is unknown.
         attempts: the number of failed attempts.
-        due_in: the time until the message is due, its batch times out, or the schedule runs.
+        due_in: the time until the message is due, its open batch times out, or the schedule runs.
         progress: the last value of ``job.set_progress``, or None.
         result: what the handler has returned; None unless the state is "SUCCEEDED".
         error: the error of the last failed attempt; empty for none.
         counts, is_closed: for the follow-up of a batch.
-        every, cron, zone, jitter, next_run, last_run, skipped_runs, is_paused: for a schedule.
+        every, cron, zone, jitter, catch_up, next_run, last_run, skipped_runs, is_paused: for a schedule.
     """
 
     state: str
@@ -63,6 +62,7 @@ class Status:
     skipped_runs: int
     is_paused: bool
     jitter: timedelta | None = None
+    catch_up: timedelta | None = None
 
 
 def counts_of(source: service_pb2.Delivery | service_pb2.LookupResponse) -> Counts | None:
@@ -105,6 +105,7 @@ def _convert(response: service_pb2.LookupResponse) -> Status:
         skipped_runs=response.skipped_runs,
         is_paused=response.paused,
         jitter=timedelta(milliseconds=response.repeat.jitter_ms) or None,
+        catch_up=timedelta(milliseconds=response.repeat.catch_up_ms) or None,
     )
 
 

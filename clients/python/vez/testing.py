@@ -63,7 +63,7 @@ def _delivered(queue: str, sent: service_pb2.NewMessage, tenant: str, lane: str,
     message.id, message.tenant, message.payload = str(uuid.uuid4()), sent.tenant, sent.payload
     message.metadata.tenant = tenant
     message.metadata.queue, message.metadata.lane = queue, sent.lane if sent.HasField("lane") else lane
-    message.type, delivery.unique_key = sent.type, message.id if sent.id_as_key else sent.unique_key
+    message.type, delivery.unique_key = sent.type, sent.unique_key
     message.headers.update(sent.headers)
     message.timestamps.published_at.GetCurrentTime()
     if sent.HasField("repeat"):
@@ -125,14 +125,14 @@ def _find_conflict(messages: list[tuple[str, service_pb2.NewMessage]]) -> Perman
         if not each.unique_key or (each.batch.queue, each.batch.unique_key) in skipped:
             continue
         key = (queue, each.unique_key)
-        kind = "schedule" if each.HasField("repeat") else "batch" if each.batch_timeout_ms else "message"
+        kind = "schedule" if each.HasField("repeat") else f"{'batch' if each.batch_timeout_ms else 'job'} {each.type}"
         if key not in kinds:
             kinds[key] = kind
         elif kinds[key] != kind or (kind != "schedule" and each.on_conflict == service_pb2.ON_CONFLICT_FAIL):
             return Permanent(
                 f"cannot publish the job's messages: two of them have the unique key {each.unique_key} in queue {queue}"
             )
-        elif kind == "batch":
+        elif each.batch_timeout_ms:
             skipped.add(key)
     return None
 

@@ -66,7 +66,8 @@ type Attempt struct {
 	startedAt    Micros // When it was handed to the shell, and then when its handler was called.
 	hasBegun     bool   // Whether its handler has been called.
 	timeoutAt    Micros
-	isLastOfType bool // The broker does not know this, so a failure must be made permanent.
+	isLastOfType bool    // The broker does not know this, so a failure must be made permanent.
+	backoffMs    *uint64 // The retry delay of its type.
 	graceEndsAt  Micros
 
 	leaseID             []byte

@@ -151,7 +151,11 @@ func (s *scenario) apply(text string, response *proto.SubscribeResponse) {
 			s.act("call", attempt)
 		}
 	case "limit":
-		s.machine.Limit(attempt, millis(given["timeout"]), given.has("last"))
+		var backoffMs *uint64
+		if value := millis(given["backoff"]); given.has("backoff") {
+			backoffMs = &value
+		}
+		s.machine.Limit(attempt, millis(given["timeout"]), given.has("last"), backoffMs)
 	case "progress":
 		s.machine.Progress(attempt, []byte(given["value"]))
 	case "return":
@@ -252,7 +256,8 @@ func (s *scenario) write() bool {
 		if field := message.WhichOneof(message.Descriptor().Oneofs().ByName("verdict")); field != nil {
 			verdict = field.TextName()
 		}
-		add("nack", each.LeaseId, verdict, when(each.Abandoned, "abandoned"), each.JobType, when(each.WorkedMs != nil, each.GetWorkedMs(), "ms"))
+		add("nack", each.LeaseId, verdict, when(each.Abandoned, "abandoned"), each.JobType,
+			when(each.BackoffMs != nil, "after", each.GetBackoffMs(), "ms"), when(each.WorkedMs != nil, each.GetWorkedMs(), "ms"))
 	}
 	for _, each := range request.Settle.GetExtends() {
 		add("extend", each.LeaseId, string(each.Progress))

@@ -139,7 +139,7 @@ func (s *settlements) answered(item item, status proto.SettleStatus, result prot
 		s.conclude(attempt, Released)
 	case status == statusCancelled:
 		s.shell.Log(NoticeNotPublished, attempt, "")
-		s.conclude(attempt, Cancelled)
+		s.conclude(attempt, Succeeded)
 	default:
 		s.conclude(attempt, Succeeded)
 	}

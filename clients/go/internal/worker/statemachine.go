@@ -381,11 +381,14 @@ func (m *StateMachine) releasePrefetched(only map[string]bool) {
 
 // Running jobs
 
-// Limit reports that the job's type has a timeout, 0 for none, or allows no further attempt.
-func (m *StateMachine) Limit(attempt *Attempt, timeoutMs uint64, isLastAttempt bool) {
+// Limit reports that the job's type has a timeout, 0 for none, allows no further attempt, or has a retry delay.
+func (m *StateMachine) Limit(attempt *Attempt, timeoutMs uint64, isLastAttempt bool, backoffMs *uint64) {
 	if attempt.HasSlot() {
 		attempt.limitTime(timeoutMs)
 		attempt.isLastOfType = attempt.isLastOfType || isLastAttempt
+		if backoffMs != nil {
+			attempt.backoffMs = backoffMs
+		}
 	}
 }
 
@@ -430,6 +433,7 @@ func (m *StateMachine) fail(attempt *Attempt, nack *proto.Nack, size int, now No
 	if attempt.isLastOfType && usesAttempt(nack) {
 		makePermanent(nack)
 	}
+	nack.BackoffMs = attempt.backoffMs // With any verdict, because an invalid one becomes an ordinary failure.
 	jobType, isDeclined := attempt.jobType(), nack.GetDecline() != nil
 	if nack.Abandoned || isDeclined {
 		nack.JobType = jobType

@@ -10,7 +10,6 @@ from typing import ClassVar as _ClassVar, Iterable as _Iterable, Mapping as _Map
 
 BATCH_ACTION_CANCEL: BatchAction
 BATCH_ACTION_CLOSE: BatchAction
-BATCH_ACTION_DELETE: BatchAction
 BATCH_ACTION_RELEASE: BatchAction
 BATCH_ACTION_UNSPECIFIED: BatchAction
 DESCRIPTOR: _descriptor.FileDescriptor
@@ -234,20 +233,24 @@ class CreateGroupResponse(_message.Message):
     def __init__(self) -> None: ...
 
 class DeclareSchedulesRequest(_message.Message):
-    __slots__ = ["queue", "schedules"]
+    __slots__ = ["force", "queue", "schedules"]
+    FORCE_FIELD_NUMBER: _ClassVar[int]
     QUEUE_FIELD_NUMBER: _ClassVar[int]
     SCHEDULES_FIELD_NUMBER: _ClassVar[int]
+    force: bool
     queue: str
     schedules: _containers.RepeatedCompositeFieldContainer[_service_pb2.NewMessage]
-    def __init__(self, queue: _Optional[str] = ..., schedules: _Optional[_Iterable[_Union[_service_pb2.NewMessage, _Mapping]]] = ...) -> None: ...
+    def __init__(self, queue: _Optional[str] = ..., schedules: _Optional[_Iterable[_Union[_service_pb2.NewMessage, _Mapping]]] = ..., force: bool = ...) -> None: ...
 
 class DeclareSchedulesResponse(_message.Message):
-    __slots__ = ["changed", "removed"]
+    __slots__ = ["changed", "removed", "superseded"]
     CHANGED_FIELD_NUMBER: _ClassVar[int]
     REMOVED_FIELD_NUMBER: _ClassVar[int]
+    SUPERSEDED_FIELD_NUMBER: _ClassVar[int]
     changed: int
     removed: int
-    def __init__(self, changed: _Optional[int] = ..., removed: _Optional[int] = ...) -> None: ...
+    superseded: bool
+    def __init__(self, changed: _Optional[int] = ..., removed: _Optional[int] = ..., superseded: bool = ...) -> None: ...
 
 class DeleteGroupRequest(_message.Message):
     __slots__ = ["force", "name"]
@@ -662,11 +665,12 @@ class PeekMessagesResponse(_message.Message):
     def __init__(self, messages: _Optional[_Iterable[_Union[PeekedMessage, _Mapping]]] = ..., next_page_token: _Optional[str] = ...) -> None: ...
 
 class PeekedMessage(_message.Message):
-    __slots__ = ["batch", "cancelled", "closed", "counts", "declines", "error", "error_pattern", "expires_in_ms", "idle_ms", "key_tenant", "last_run_ms", "losses", "message", "next_run_ms", "paused", "payload_bytes", "place", "progress", "remaining_ms", "repeat", "run", "run_place", "skipped_in_row", "skipped_runs", "stack_trace", "state", "unique_key", "worker"]
+    __slots__ = ["batch", "blocked", "closed", "counts", "declared", "declines", "error", "error_pattern", "expires_in_ms", "idle_ms", "key_tenant", "last_run_ms", "losses", "message", "next_run_ms", "paused", "payload_bytes", "place", "progress", "remaining_ms", "repeat", "run", "run_place", "skipped_in_row", "skipped_runs", "stack_trace", "state", "unique_key", "worker"]
     BATCH_FIELD_NUMBER: _ClassVar[int]
-    CANCELLED_FIELD_NUMBER: _ClassVar[int]
+    BLOCKED_FIELD_NUMBER: _ClassVar[int]
     CLOSED_FIELD_NUMBER: _ClassVar[int]
     COUNTS_FIELD_NUMBER: _ClassVar[int]
+    DECLARED_FIELD_NUMBER: _ClassVar[int]
     DECLINES_FIELD_NUMBER: _ClassVar[int]
     ERROR_FIELD_NUMBER: _ClassVar[int]
     ERROR_PATTERN_FIELD_NUMBER: _ClassVar[int]
@@ -692,9 +696,10 @@ class PeekedMessage(_message.Message):
     UNIQUE_KEY_FIELD_NUMBER: _ClassVar[int]
     WORKER_FIELD_NUMBER: _ClassVar[int]
     batch: _service_pb2.BatchRef
-    cancelled: bool
+    blocked: bool
     closed: bool
     counts: _service_pb2.BatchCounts
+    declared: bool
     declines: int
     error: str
     error_pattern: str
@@ -719,7 +724,7 @@ class PeekedMessage(_message.Message):
     state: MessageState
     unique_key: str
     worker: Worker
-    def __init__(self, message: _Optional[_Union[_message_pb2.Message, _Mapping]] = ..., state: _Optional[_Union[MessageState, str]] = ..., payload_bytes: _Optional[int] = ..., remaining_ms: _Optional[int] = ..., unique_key: _Optional[str] = ..., expires_in_ms: _Optional[int] = ..., worker: _Optional[_Union[Worker, _Mapping]] = ..., place: _Optional[str] = ..., error: _Optional[str] = ..., error_pattern: _Optional[str] = ..., stack_trace: _Optional[str] = ..., counts: _Optional[_Union[_service_pb2.BatchCounts, _Mapping]] = ..., closed: bool = ..., cancelled: bool = ..., repeat: _Optional[_Union[_service_pb2.Repeat, _Mapping]] = ..., next_run_ms: _Optional[int] = ..., last_run_ms: _Optional[int] = ..., skipped_runs: _Optional[int] = ..., progress: _Optional[bytes] = ..., paused: bool = ..., skipped_in_row: _Optional[int] = ..., run_place: _Optional[str] = ..., run: _Optional[_Union[_service_pb2.ScheduledRun, _Mapping]] = ..., idle_ms: _Optional[int] = ..., batch: _Optional[_Union[_service_pb2.BatchRef, _Mapping]] = ..., key_tenant: _Optional[str] = ..., declines: _Optional[int] = ..., losses: _Optional[int] = ...) -> None: ...
+    def __init__(self, message: _Optional[_Union[_message_pb2.Message, _Mapping]] = ..., state: _Optional[_Union[MessageState, str]] = ..., payload_bytes: _Optional[int] = ..., remaining_ms: _Optional[int] = ..., unique_key: _Optional[str] = ..., expires_in_ms: _Optional[int] = ..., worker: _Optional[_Union[Worker, _Mapping]] = ..., place: _Optional[str] = ..., error: _Optional[str] = ..., error_pattern: _Optional[str] = ..., stack_trace: _Optional[str] = ..., counts: _Optional[_Union[_service_pb2.BatchCounts, _Mapping]] = ..., closed: bool = ..., blocked: bool = ..., repeat: _Optional[_Union[_service_pb2.Repeat, _Mapping]] = ..., next_run_ms: _Optional[int] = ..., last_run_ms: _Optional[int] = ..., skipped_runs: _Optional[int] = ..., progress: _Optional[bytes] = ..., paused: bool = ..., skipped_in_row: _Optional[int] = ..., run_place: _Optional[str] = ..., declared: bool = ..., run: _Optional[_Union[_service_pb2.ScheduledRun, _Mapping]] = ..., idle_ms: _Optional[int] = ..., batch: _Optional[_Union[_service_pb2.BatchRef, _Mapping]] = ..., key_tenant: _Optional[str] = ..., declines: _Optional[int] = ..., losses: _Optional[int] = ...) -> None: ...
 
 class Permission(_message.Message):
     __slots__ = ["kind", "pattern"]
@@ -926,10 +931,12 @@ class RedriveRequest(_message.Message):
     def __init__(self, dead_letter_queue: _Optional[str] = ..., destination: _Optional[str] = ..., count: _Optional[int] = ..., tenant: _Optional[str] = ..., rate_per_second: _Optional[int] = ..., dry_run: bool = ..., error: _Optional[str] = ..., lane: _Optional[str] = ...) -> None: ...
 
 class RedriveResponse(_message.Message):
-    __slots__ = ["redriven"]
+    __slots__ = ["left", "redriven"]
+    LEFT_FIELD_NUMBER: _ClassVar[int]
     REDRIVEN_FIELD_NUMBER: _ClassVar[int]
+    left: int
     redriven: int
-    def __init__(self, redriven: _Optional[int] = ...) -> None: ...
+    def __init__(self, redriven: _Optional[int] = ..., left: _Optional[int] = ...) -> None: ...
 
 class RetryMessagesRequest(_message.Message):
     __slots__ = ["error", "lane", "queue", "tenant"]

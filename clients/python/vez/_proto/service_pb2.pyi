@@ -9,6 +9,7 @@ ALREADY_RUNNING: ErrorReason
 API_KEY_NOT_FOUND: ErrorReason
 BATCH_CLOSED: ErrorReason
 CANCEL_RESULT_CANCELLED: CancelResult
+CANCEL_RESULT_DEAD: CancelResult
 CANCEL_RESULT_NOT_FOUND: CancelResult
 CANCEL_RESULT_RUNNING: CancelResult
 CANCEL_RESULT_UNSPECIFIED: CancelResult
@@ -19,11 +20,11 @@ ERROR_REASON_UNSPECIFIED: ErrorReason
 GROUP_NOT_FOUND: ErrorReason
 INVALID_ARGUMENT: ErrorReason
 JOB_STATE_CANCELLED: JobState
-JOB_STATE_CANCELLING: JobState
 JOB_STATE_DEAD: JobState
 JOB_STATE_EXPIRED: JobState
 JOB_STATE_PENDING: JobState
 JOB_STATE_RECURRING: JobState
+JOB_STATE_REPLACED: JobState
 JOB_STATE_RETRYING: JobState
 JOB_STATE_RUNNING: JobState
 JOB_STATE_SCHEDULED: JobState
@@ -108,14 +109,16 @@ class CancelAllResponse(_message.Message):
     def __init__(self, cancelled: _Optional[int] = ...) -> None: ...
 
 class CancelRequest(_message.Message):
-    __slots__ = ["queue", "tenant", "unique_keys"]
+    __slots__ = ["message_ids", "queue", "tenant", "unique_keys"]
+    MESSAGE_IDS_FIELD_NUMBER: _ClassVar[int]
     QUEUE_FIELD_NUMBER: _ClassVar[int]
     TENANT_FIELD_NUMBER: _ClassVar[int]
     UNIQUE_KEYS_FIELD_NUMBER: _ClassVar[int]
+    message_ids: _containers.RepeatedScalarFieldContainer[str]
     queue: str
     tenant: str
     unique_keys: _containers.RepeatedScalarFieldContainer[str]
-    def __init__(self, queue: _Optional[str] = ..., unique_keys: _Optional[_Iterable[str]] = ..., tenant: _Optional[str] = ...) -> None: ...
+    def __init__(self, queue: _Optional[str] = ..., unique_keys: _Optional[_Iterable[str]] = ..., tenant: _Optional[str] = ..., message_ids: _Optional[_Iterable[str]] = ...) -> None: ...
 
 class CancelResponse(_message.Message):
     __slots__ = ["results"]
@@ -245,16 +248,18 @@ class FindGroupsResponse(_message.Message):
     def __init__(self, groups: _Optional[_Iterable[str]] = ...) -> None: ...
 
 class LookupRequest(_message.Message):
-    __slots__ = ["queue", "tenant", "unique_key", "wait_ms"]
+    __slots__ = ["message_id", "queue", "tenant", "unique_key", "wait_ms"]
+    MESSAGE_ID_FIELD_NUMBER: _ClassVar[int]
     QUEUE_FIELD_NUMBER: _ClassVar[int]
     TENANT_FIELD_NUMBER: _ClassVar[int]
     UNIQUE_KEY_FIELD_NUMBER: _ClassVar[int]
     WAIT_MS_FIELD_NUMBER: _ClassVar[int]
+    message_id: str
     queue: str
     tenant: str
     unique_key: str
     wait_ms: int
-    def __init__(self, queue: _Optional[str] = ..., tenant: _Optional[str] = ..., unique_key: _Optional[str] = ..., wait_ms: _Optional[int] = ...) -> None: ...
+    def __init__(self, queue: _Optional[str] = ..., tenant: _Optional[str] = ..., unique_key: _Optional[str] = ..., wait_ms: _Optional[int] = ..., message_id: _Optional[str] = ...) -> None: ...
 
 class LookupResponse(_message.Message):
     __slots__ = ["attempts", "closed", "counts", "due_in_ms", "error", "last_run_ms", "message_id", "next_run_ms", "paused", "progress", "repeat", "result", "skipped_runs", "state"]
@@ -289,7 +294,7 @@ class LookupResponse(_message.Message):
     def __init__(self, state: _Optional[_Union[JobState, str]] = ..., message_id: _Optional[str] = ..., attempts: _Optional[int] = ..., due_in_ms: _Optional[int] = ..., progress: _Optional[bytes] = ..., result: _Optional[bytes] = ..., error: _Optional[str] = ..., counts: _Optional[_Union[BatchCounts, _Mapping]] = ..., closed: bool = ..., repeat: _Optional[_Union[Repeat, _Mapping]] = ..., next_run_ms: _Optional[int] = ..., last_run_ms: _Optional[int] = ..., skipped_runs: _Optional[int] = ..., paused: bool = ...) -> None: ...
 
 class Nack(_message.Message):
-    __slots__ = ["abandoned", "decline", "error", "job_type", "lease_id", "pause", "permanent", "retry_after", "snooze", "stack_trace", "used", "worked_ms"]
+    __slots__ = ["abandoned", "backoff_ms", "decline", "error", "job_type", "lease_id", "pause", "permanent", "retry_after", "snooze", "stack_trace", "used", "worked_ms"]
     class UsedEntry(_message.Message):
         __slots__ = ["key", "value"]
         KEY_FIELD_NUMBER: _ClassVar[int]
@@ -298,6 +303,7 @@ class Nack(_message.Message):
         value: int
         def __init__(self, key: _Optional[str] = ..., value: _Optional[int] = ...) -> None: ...
     ABANDONED_FIELD_NUMBER: _ClassVar[int]
+    BACKOFF_MS_FIELD_NUMBER: _ClassVar[int]
     DECLINE_FIELD_NUMBER: _ClassVar[int]
     ERROR_FIELD_NUMBER: _ClassVar[int]
     JOB_TYPE_FIELD_NUMBER: _ClassVar[int]
@@ -310,6 +316,7 @@ class Nack(_message.Message):
     USED_FIELD_NUMBER: _ClassVar[int]
     WORKED_MS_FIELD_NUMBER: _ClassVar[int]
     abandoned: bool
+    backoff_ms: int
     decline: Decline
     error: str
     job_type: str
@@ -321,10 +328,10 @@ class Nack(_message.Message):
     stack_trace: str
     used: _containers.ScalarMap[str, int]
     worked_ms: int
-    def __init__(self, lease_id: _Optional[bytes] = ..., error: _Optional[str] = ..., worked_ms: _Optional[int] = ..., used: _Optional[_Mapping[str, int]] = ..., retry_after: _Optional[_Union[RetryAfter, _Mapping]] = ..., snooze: _Optional[_Union[Snooze, _Mapping]] = ..., permanent: _Optional[_Union[Permanent, _Mapping]] = ..., pause: _Optional[_Union[Pause, _Mapping]] = ..., decline: _Optional[_Union[Decline, _Mapping]] = ..., stack_trace: _Optional[str] = ..., abandoned: bool = ..., job_type: _Optional[str] = ...) -> None: ...
+    def __init__(self, lease_id: _Optional[bytes] = ..., error: _Optional[str] = ..., worked_ms: _Optional[int] = ..., used: _Optional[_Mapping[str, int]] = ..., retry_after: _Optional[_Union[RetryAfter, _Mapping]] = ..., snooze: _Optional[_Union[Snooze, _Mapping]] = ..., permanent: _Optional[_Union[Permanent, _Mapping]] = ..., pause: _Optional[_Union[Pause, _Mapping]] = ..., decline: _Optional[_Union[Decline, _Mapping]] = ..., stack_trace: _Optional[str] = ..., abandoned: bool = ..., job_type: _Optional[str] = ..., backoff_ms: _Optional[int] = ...) -> None: ...
 
 class NewMessage(_message.Message):
-    __slots__ = ["batch", "batch_timeout_ms", "delay_ms", "headers", "id_as_key", "idempotency_key", "keep_ms", "lane", "limits", "max_delay_ms", "on_conflict", "payload", "repeat", "tenant", "ttl_ms", "type", "unique_key"]
+    __slots__ = ["batch", "batch_timeout_ms", "delay_ms", "handle", "headers", "idempotency_key", "keep_ms", "lane", "limits", "max_delay_ms", "on_conflict", "payload", "repeat", "tenant", "ttl_ms", "type", "unique_key"]
     class HeadersEntry(_message.Message):
         __slots__ = ["key", "value"]
         KEY_FIELD_NUMBER: _ClassVar[int]
@@ -342,9 +349,9 @@ class NewMessage(_message.Message):
     BATCH_FIELD_NUMBER: _ClassVar[int]
     BATCH_TIMEOUT_MS_FIELD_NUMBER: _ClassVar[int]
     DELAY_MS_FIELD_NUMBER: _ClassVar[int]
+    HANDLE_FIELD_NUMBER: _ClassVar[int]
     HEADERS_FIELD_NUMBER: _ClassVar[int]
     IDEMPOTENCY_KEY_FIELD_NUMBER: _ClassVar[int]
-    ID_AS_KEY_FIELD_NUMBER: _ClassVar[int]
     KEEP_MS_FIELD_NUMBER: _ClassVar[int]
     LANE_FIELD_NUMBER: _ClassVar[int]
     LIMITS_FIELD_NUMBER: _ClassVar[int]
@@ -359,8 +366,8 @@ class NewMessage(_message.Message):
     batch: BatchRef
     batch_timeout_ms: int
     delay_ms: int
+    handle: bool
     headers: _containers.ScalarMap[str, str]
-    id_as_key: bool
     idempotency_key: str
     keep_ms: int
     lane: str
@@ -373,7 +380,7 @@ class NewMessage(_message.Message):
     ttl_ms: int
     type: str
     unique_key: str
-    def __init__(self, idempotency_key: _Optional[str] = ..., headers: _Optional[_Mapping[str, str]] = ..., payload: _Optional[bytes] = ..., type: _Optional[str] = ..., delay_ms: _Optional[int] = ..., ttl_ms: _Optional[int] = ..., unique_key: _Optional[str] = ..., on_conflict: _Optional[_Union[OnConflict, str]] = ..., id_as_key: bool = ..., max_delay_ms: _Optional[int] = ..., tenant: _Optional[str] = ..., limits: _Optional[_Mapping[str, int]] = ..., lane: _Optional[str] = ..., batch: _Optional[_Union[BatchRef, _Mapping]] = ..., batch_timeout_ms: _Optional[int] = ..., repeat: _Optional[_Union[Repeat, _Mapping]] = ..., keep_ms: _Optional[int] = ...) -> None: ...
+    def __init__(self, idempotency_key: _Optional[str] = ..., headers: _Optional[_Mapping[str, str]] = ..., payload: _Optional[bytes] = ..., type: _Optional[str] = ..., delay_ms: _Optional[int] = ..., ttl_ms: _Optional[int] = ..., unique_key: _Optional[str] = ..., on_conflict: _Optional[_Union[OnConflict, str]] = ..., handle: bool = ..., max_delay_ms: _Optional[int] = ..., tenant: _Optional[str] = ..., limits: _Optional[_Mapping[str, int]] = ..., lane: _Optional[str] = ..., batch: _Optional[_Union[BatchRef, _Mapping]] = ..., batch_timeout_ms: _Optional[int] = ..., repeat: _Optional[_Union[Repeat, _Mapping]] = ..., keep_ms: _Optional[int] = ...) -> None: ...
 
 class Pause(_message.Message):
     __slots__ = ["duration_ms", "limit", "minimum"]
@@ -412,16 +419,18 @@ class PublishResponse(_message.Message):
     def __init__(self, sequence: _Optional[int] = ..., results: _Optional[_Iterable[_Union[PublishResult, _Mapping]]] = ..., failure: _Optional[_Union[Failure, _Mapping]] = ...) -> None: ...
 
 class PublishResult(_message.Message):
-    __slots__ = ["failure", "message_id", "status", "unique_key"]
+    __slots__ = ["failure", "has_handle", "message_id", "status", "unique_key"]
     FAILURE_FIELD_NUMBER: _ClassVar[int]
+    HAS_HANDLE_FIELD_NUMBER: _ClassVar[int]
     MESSAGE_ID_FIELD_NUMBER: _ClassVar[int]
     STATUS_FIELD_NUMBER: _ClassVar[int]
     UNIQUE_KEY_FIELD_NUMBER: _ClassVar[int]
     failure: Failure
+    has_handle: bool
     message_id: str
     status: PublishStatus
     unique_key: str
-    def __init__(self, message_id: _Optional[str] = ..., failure: _Optional[_Union[Failure, _Mapping]] = ..., status: _Optional[_Union[PublishStatus, str]] = ..., unique_key: _Optional[str] = ...) -> None: ...
+    def __init__(self, message_id: _Optional[str] = ..., failure: _Optional[_Union[Failure, _Mapping]] = ..., status: _Optional[_Union[PublishStatus, str]] = ..., unique_key: _Optional[str] = ..., has_handle: bool = ...) -> None: ...
 
 class ReceiveRequest(_message.Message):
     __slots__ = ["client_time_ms", "max_messages", "queue", "wait_ms"]
@@ -442,16 +451,18 @@ class ReceiveResponse(_message.Message):
     def __init__(self, deliveries: _Optional[_Iterable[_Union[Delivery, _Mapping]]] = ...) -> None: ...
 
 class Repeat(_message.Message):
-    __slots__ = ["cron", "every_ms", "jitter_ms", "zone"]
+    __slots__ = ["catch_up_ms", "cron", "every_ms", "jitter_ms", "zone"]
+    CATCH_UP_MS_FIELD_NUMBER: _ClassVar[int]
     CRON_FIELD_NUMBER: _ClassVar[int]
     EVERY_MS_FIELD_NUMBER: _ClassVar[int]
     JITTER_MS_FIELD_NUMBER: _ClassVar[int]
     ZONE_FIELD_NUMBER: _ClassVar[int]
+    catch_up_ms: int
     cron: str
     every_ms: int
     jitter_ms: int
     zone: str
-    def __init__(self, every_ms: _Optional[int] = ..., cron: _Optional[str] = ..., zone: _Optional[str] = ..., jitter_ms: _Optional[int] = ...) -> None: ...
+    def __init__(self, every_ms: _Optional[int] = ..., cron: _Optional[str] = ..., zone: _Optional[str] = ..., jitter_ms: _Optional[int] = ..., catch_up_ms: _Optional[int] = ...) -> None: ...
 
 class RetryAfter(_message.Message):
     __slots__ = ["delay_ms", "minimum"]

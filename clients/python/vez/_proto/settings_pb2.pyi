@@ -118,7 +118,7 @@ class SettingDescription(_message.Message):
     def __init__(self, name: _Optional[str] = ..., targets: _Optional[_Iterable[str]] = ..., type: _Optional[str] = ..., expected: _Optional[str] = ..., choices: _Optional[_Iterable[str]] = ..., default_value: _Optional[str] = ..., help: _Optional[str] = ..., requires_global_admin: bool = ...) -> None: ...
 
 class Settings(_message.Message):
-    __slots__ = ["attributes", "backlog", "burst", "concurrency", "dead_letter_queue", "delay_ms", "fair_by", "idempotency_scope", "idempotency_window_ms", "keep_order", "max_attempts", "max_per_consumer", "max_retry_delay_ms", "on_enqueue", "on_failure", "paused", "per_lane", "per_tenant", "rate", "require_tenant", "shared_limits", "tags", "timeout_ms", "ttl_ms", "visibility_timeout_ms", "weight"]
+    __slots__ = ["attributes", "backlog", "burst", "concurrency", "dead_letter_queue", "delay_ms", "fair_by", "idempotency_scope", "idempotency_window_ms", "keep_order", "max_attempts", "max_per_consumer", "on_enqueue", "on_failure", "paused", "per_lane", "per_tenant", "rate", "require_tenant", "retry_delays_ms", "shared_limits", "tags", "timeout_ms", "ttl_ms", "visibility_timeout_ms", "weight"]
     class AttributesEntry(_message.Message):
         __slots__ = ["key", "value"]
         KEY_FIELD_NUMBER: _ClassVar[int]
@@ -145,7 +145,6 @@ class Settings(_message.Message):
     KEEP_ORDER_FIELD_NUMBER: _ClassVar[int]
     MAX_ATTEMPTS_FIELD_NUMBER: _ClassVar[int]
     MAX_PER_CONSUMER_FIELD_NUMBER: _ClassVar[int]
-    MAX_RETRY_DELAY_MS_FIELD_NUMBER: _ClassVar[int]
     ON_ENQUEUE_FIELD_NUMBER: _ClassVar[int]
     ON_FAILURE_FIELD_NUMBER: _ClassVar[int]
     PAUSED_FIELD_NUMBER: _ClassVar[int]
@@ -153,6 +152,7 @@ class Settings(_message.Message):
     PER_TENANT_FIELD_NUMBER: _ClassVar[int]
     RATE_FIELD_NUMBER: _ClassVar[int]
     REQUIRE_TENANT_FIELD_NUMBER: _ClassVar[int]
+    RETRY_DELAYS_MS_FIELD_NUMBER: _ClassVar[int]
     SHARED_LIMITS_FIELD_NUMBER: _ClassVar[int]
     TAGS_FIELD_NUMBER: _ClassVar[int]
     TIMEOUT_MS_FIELD_NUMBER: _ClassVar[int]
@@ -171,7 +171,6 @@ class Settings(_message.Message):
     keep_order: bool
     max_attempts: int
     max_per_consumer: int
-    max_retry_delay_ms: int
     on_enqueue: str
     on_failure: str
     paused: bool
@@ -179,13 +178,14 @@ class Settings(_message.Message):
     per_tenant: Limits
     rate: float
     require_tenant: bool
+    retry_delays_ms: _containers.RepeatedScalarFieldContainer[int]
     shared_limits: _containers.RepeatedScalarFieldContainer[str]
     tags: _containers.ScalarMap[str, str]
     timeout_ms: int
     ttl_ms: int
     visibility_timeout_ms: int
     weight: int
-    def __init__(self, visibility_timeout_ms: _Optional[int] = ..., timeout_ms: _Optional[int] = ..., max_attempts: _Optional[int] = ..., max_retry_delay_ms: _Optional[int] = ..., delay_ms: _Optional[int] = ..., ttl_ms: _Optional[int] = ..., fair_by: _Optional[str] = ..., keep_order: bool = ..., idempotency_scope: _Optional[str] = ..., require_tenant: bool = ..., shared_limits: _Optional[_Iterable[str]] = ..., max_per_consumer: _Optional[int] = ..., on_enqueue: _Optional[str] = ..., on_failure: _Optional[str] = ..., per_tenant: _Optional[_Union[Limits, _Mapping]] = ..., paused: bool = ..., concurrency: _Optional[int] = ..., rate: _Optional[float] = ..., burst: _Optional[float] = ..., backlog: _Optional[int] = ..., weight: _Optional[int] = ..., dead_letter_queue: _Optional[str] = ..., idempotency_window_ms: _Optional[int] = ..., tags: _Optional[_Mapping[str, str]] = ..., attributes: _Optional[_Mapping[str, str]] = ..., per_lane: _Optional[_Union[LaneLimits, _Mapping]] = ...) -> None: ...
+    def __init__(self, visibility_timeout_ms: _Optional[int] = ..., timeout_ms: _Optional[int] = ..., max_attempts: _Optional[int] = ..., retry_delays_ms: _Optional[_Iterable[int]] = ..., delay_ms: _Optional[int] = ..., ttl_ms: _Optional[int] = ..., fair_by: _Optional[str] = ..., keep_order: bool = ..., idempotency_scope: _Optional[str] = ..., require_tenant: bool = ..., shared_limits: _Optional[_Iterable[str]] = ..., max_per_consumer: _Optional[int] = ..., on_enqueue: _Optional[str] = ..., on_failure: _Optional[str] = ..., per_tenant: _Optional[_Union[Limits, _Mapping]] = ..., paused: bool = ..., concurrency: _Optional[int] = ..., rate: _Optional[float] = ..., burst: _Optional[float] = ..., backlog: _Optional[int] = ..., weight: _Optional[int] = ..., dead_letter_queue: _Optional[str] = ..., idempotency_window_ms: _Optional[int] = ..., tags: _Optional[_Mapping[str, str]] = ..., attributes: _Optional[_Mapping[str, str]] = ..., per_lane: _Optional[_Union[LaneLimits, _Mapping]] = ...) -> None: ...
 
 class SettingsView(_message.Message):
     __slots__ = ["declared", "effective", "hidden", "overridden", "scripts", "target"]

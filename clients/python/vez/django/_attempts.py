@@ -47,6 +47,7 @@ def start(sender: type, task: Task[..., Any], job: Job, payload: dict[str, Any])
         worker_ids=[envelope["worker"]] * (job.attempts + 1),
         progress=job.progress,
         counts=job.counts,
+        _job_id=job.id,
     )
     signals.task_started.send(sender, task_result=result)
     return result

@@ -218,9 +218,9 @@ class Backend(BaseTaskBackend):
             _transactions.insert_into_outbox(self._connection, key, message)
             announce()
         elif on_commit and _transactions.open_transactions():
-            _transactions.after_commit(key, partial(self._send, task.queue_name, message), announce)
+            _transactions.after_commit(key, partial(self._send, result, message), announce)
         else:
-            return result, self._send(task.queue_name, message)
+            return result, self._send(result, message)
         return result, None
 
     def _encode(self, task: Task[..., Any], args: Any, kwargs: Any) -> tuple[TaskResult[Any], service_pb2.NewMessage]:
@@ -235,7 +235,7 @@ class Backend(BaseTaskBackend):
                 f"OPTIONS['queues'][{queue!r}]"
             )
         _message.add_headers(message, self._headers)
-        message.unique_key, message.id_as_key = key, False  # The result needs its key before the broker answers.
+        message.unique_key = key  # The result needs its ID before the broker answers.
         result_id = _results.encode_id(task, queue, key, message.tenant)
         fields = {"args": payload["args"], "kwargs": payload["kwargs"], "enqueued_at": timezone.now()}
         return _results.create(task, result_id, **fields), message
@@ -297,7 +297,8 @@ class Backend(BaseTaskBackend):
             self.client._await_relay(key)
             _transactions.check_not_rejected(self._connection, key)
 
-    def _send(self, queue: str, message: service_pb2.NewMessage) -> Wait:
+    def _send(self, result: TaskResult[Any], message: service_pb2.NewMessage) -> Wait:
+        queue = result.task.queue_name
         try:
             answer = self.client._send_task(queue, message)
         except Exception as error:  # In a commit hook, it would make Django skip the transaction's other tasks.
@@ -306,17 +307,21 @@ class Backend(BaseTaskBackend):
 
         def wait() -> None:
             try:
-                answer.result()
+                published = answer.result()
             except VezError as error:
                 if error.reason != "QUEUE_NOT_FOUND":
                     raise
                 self.declare(queue)  # No worker has started yet.
-                self.client._send_task(queue, message).result()
+                published = self.client._send_task(queue, message).result()
+            result._update(_job_id=published.id if published.has_handle else "")
 
         return wait
 
-    def get_result(self, result_id: str) -> TaskResult[Any]:
-        """Returns the state of a task, without its arguments and with only its last error."""
+    def get_result(self, result_id: str, job_id: str = "") -> TaskResult[Any]:
+        """Returns the state of a task, without its arguments and with only its last error.
+
+        Tasks with the same unique key share a result ID, which means the newest of them unless `job_id` names another.
+        """
         if not self.supports_get_result:
             raise NotImplementedError(f"TASKS[{self.alias!r}] keeps no results, because its option keep is 0")
         digest, key, tenant = _results.decode_id(result_id)
@@ -326,27 +331,26 @@ class Backend(BaseTaskBackend):
             task = self._find(digest)
         if task is None:
             raise TaskResultDoesNotExist(result_id)
-        status = self._lookup(task.queue_name, key, tenant)
+        status = self._lookup(task.queue_name, key, job_id, tenant)
         if status is None and self.options["outbox"]:
             row = _transactions.find_in_outbox(self._connection, Key(task.queue_name, key, tenant))
             if row is None or row.rejection:  # The relay may just have published a row with this key.
-                status = self._lookup(task.queue_name, key, tenant)
+                status = self._lookup(task.queue_name, key, job_id, tenant)
             if row and status is None:
                 return _results.of_outbox_row(task, result_id, row.rejection)
         if status is None:
             raise TaskResultDoesNotExist(result_id)
         return _results.of_status(task, result_id, status)
 
-    async def aget_result(self, result_id: str) -> TaskResult[Any]:
-        result: TaskResult[Any] = await sync_to_async(self.get_result, thread_sensitive=self.options["outbox"])(
-            result_id
-        )
+    async def aget_result(self, result_id: str, job_id: str = "") -> TaskResult[Any]:
+        get_result = sync_to_async(self.get_result, thread_sensitive=self.options["outbox"])
+        result: TaskResult[Any] = await get_result(result_id, job_id)
         return result
 
-    def _lookup(self, queue: str, key: str, tenant: str) -> Status | None:
+    def _lookup(self, queue: str, key: str, job_id: str, tenant: str) -> Status | None:
         client = self.client
         try:
-            status = client.lookup(queue, key, tenant=tenant)
+            status = client.lookup(queue, "" if job_id else key, id=job_id, tenant=tenant)
         except ValueError:  # Such as an overlong ID from a URL.
             return None
         except VezError as failure:

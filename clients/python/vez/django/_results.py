@@ -2,6 +2,7 @@
 
 The broker does not return a message's payload with its state. So an ID contains all that a lookup needs: a hash of the
 queue and task, the unique key, and the tenant. A key that does not look like a generated one has the prefix "-LENGTH-".
+A job without a key has its ID in that place, because the broker also tries a key as an ID.
 """
 
 from __future__ import annotations
@@ -27,9 +28,6 @@ from .._errors import VezError
 from .._status import Counts, Status
 from ._transactions import Key
 
-if TYPE_CHECKING:
-    from ._tasks import Task
-
 _R = TypeVar("_R")
 
 _HASH_LENGTH = 8
@@ -41,6 +39,7 @@ _STATUS = {
     "DEAD": TaskResultStatus.FAILED,
     "CANCELLED": TaskResultStatus.FAILED,
     "EXPIRED": TaskResultStatus.FAILED,
+    "REPLACED": TaskResultStatus.FAILED,
 }
 
 
@@ -55,18 +54,19 @@ class TaskResult(tasks.TaskResult, Generic[_R]):
 
     progress: Any = None
     counts: Counts | None = None
+    _job_id: str = ""  # Once it is known, the result never means a newer task with the same key.
 
     if TYPE_CHECKING:
-        task: Task[..., _R]
+        task: Any  # A `vez.django.Task`, whose module imports this one.
 
         @property
         def return_value(self) -> _R: ...
 
     def refresh(self) -> None:
-        self._copy(self.task.get_backend().get_result(self.id))
+        self._copy(self.task.get_backend().get_result(self.id, self._job_id))
 
     async def arefresh(self) -> None:
-        self._copy(await self.task.get_backend().aget_result(self.id))
+        self._copy(await self.task.get_backend().aget_result(self.id, self._job_id))
 
     def cancel(self) -> CancelResult:
         """Cancels the task, schedule or batch, as `vez.Client.cancel` does. A cancelled task is ``FAILED``.
@@ -87,11 +87,13 @@ class TaskResult(tasks.TaskResult, Generic[_R]):
         """Waits until the task is published. It must run in the thread that has the caller's transaction."""
         _, key, tenant = decode_id(self.id)
         backend, queue = self.task.get_backend(), self.task.queue_name
+        if self._job_id:
+            return partial(backend.client.cancel, queue, id=self._job_id, tenant=tenant)
         backend._await_publish(Key(queue, key, tenant))
         return partial(backend.client.cancel, queue, key, tenant=tenant)
 
     def _copy(self, other: TaskResult[Any]) -> None:
-        self._update(**{name: getattr(other, name) for name in {*TASK_REFRESH_ATTRS, "progress", "counts"}})
+        self._update(**{name: getattr(other, name) for name in {*TASK_REFRESH_ATTRS, "progress", "counts", "_job_id"}})
 
     def _update(self, **fields: Any) -> None:
         for name, value in fields.items():
@@ -102,7 +104,8 @@ def create(task: tasks.Task, result_id: str, **fields: Any) -> TaskResult[Any]:
     """Returns the result of a task that is ready to run, with some fields replaced."""
     unknown = dict.fromkeys(["enqueued_at", "started_at", "last_attempted_at", "finished_at"])
     empty = {"status": TaskResultStatus.READY, "args": [], "kwargs": {}, "errors": [], "worker_ids": []}
-    result = TaskResult(**{"task": task, "id": result_id, "backend": task.backend, **unknown, **empty, **fields})
+    fields = {"task": task, "id": result_id, "backend": task.backend, **unknown, **empty, **fields}
+    result: TaskResult[Any] = TaskResult(**fields)
     result._update(_return_value=None)
     return result
 
@@ -125,6 +128,7 @@ def of_status(task: tasks.Task, result_id: str, status: Status) -> TaskResult[An
         worker_ids=[run.get("worker", "")] * (status.attempts + (status.state in ("RUNNING", "SUCCEEDED"))),
         progress=run.get("progress"),
         counts=status.counts,
+        _job_id=status.id,
     )
     result._update(_return_value=run.get("value"))
     return result

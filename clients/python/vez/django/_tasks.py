@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Coroutine
+from collections.abc import Callable, Coroutine, Sequence
 from dataclasses import dataclass, field, replace
 from datetime import datetime, timedelta
 from typing import TYPE_CHECKING, Any, Concatenate, Generic, Literal, ParamSpec, Protocol, TypeVar, Unpack, overload
@@ -15,7 +15,17 @@ from . import _results
 from ._results import TaskResult
 
 if TYPE_CHECKING:
-    from ._backend import Backend
+    from django.tasks.backends.base import BaseTaskBackend
+
+    from ._transactions import ImmediateClient
+
+    class _Backend(BaseTaskBackend):
+        """What `vez.django.Backend`, whose module imports this one, adds to Django's backend."""
+
+        @property
+        def client(self) -> ImmediateClient: ...
+        def message(self, task: Task[..., Any], args: Any, kwargs: Any) -> Message: ...
+
 
 _P = ParamSpec("_P")
 _R = TypeVar("_R")
@@ -39,6 +49,7 @@ class TaskOptions(_CommonOptions, total=False):
 
     max_attempts: int | None
     timeout: float | timedelta | None
+    retry_delays: Sequence[float | timedelta] | None
 
 
 _DJANGO_OPTIONS = {"priority", "queue_name", "run_after", "backend"}
@@ -79,7 +90,7 @@ class Task(tasks.Task, Generic[_P, _R]):
 
     def result_id(self, published: Published) -> str:
         """Returns the ID for ``get_result`` of a published `message`, such as a batch's follow-up."""
-        return _results.encode_id(self, published.queue, published.unique_key, published.tenant)
+        return _results.encode_id(self, published.queue, published.unique_key or published.id, published.tenant)
 
     if TYPE_CHECKING:  # Django's methods, with the types that they have with this backend.
 
@@ -89,7 +100,7 @@ class Task(tasks.Task, Generic[_P, _R]):
         async def aget_result(self, result_id: str) -> TaskResult[_R]: ...
         def call(self, *args: Any, **kwargs: Any) -> _R: ...
         async def acall(self, *args: Any, **kwargs: Any) -> _R: ...
-        def get_backend(self) -> Backend: ...
+        def get_backend(self) -> _Backend: ...
 
 
 @dataclass(frozen=True)

@@ -26,7 +26,7 @@ from ._backend import Backend
 from ._results import TaskResult
 from ._tasks import Task
 
-# By queue, unique key and tenant. The backends of all threads share it.
+# By queue, unique key or ID, and tenant. The backends of all threads share it.
 _states: dict[tuple[str, str, str], service_pb2.LookupResponse] = {}
 
 
@@ -85,11 +85,15 @@ class _InlineClient:
         yield SimpleNamespace(published=run.add(queue, encoded), publish=publish)
         run.finish()
 
-    def lookup(self, target: Handle | str, unique_key: str = "", *, tenant: str = "", wait: object = 0) -> Status:
-        return status_of(_state_of(target, unique_key, tenant))
+    def lookup(
+        self, target: Handle | str, unique_key: str = "", *, id: str = "", tenant: str = "", wait: object = 0
+    ) -> Status:
+        return status_of(_state_of(target, unique_key, id, tenant))
 
-    def cancel(self, target: Handle | str, unique_key: str = "", *, tenant: str = "") -> CancelResult:
-        state = _state_of(target, unique_key, tenant)
+    def cancel(self, target: Handle | str, unique_key: str = "", *, id: str = "", tenant: str = "") -> CancelResult:
+        state = _state_of(target, unique_key, id, tenant)
+        if state.state == service_pb2.JOB_STATE_DEAD:
+            return "DEAD"
         if status_of(state).state in FINAL - {"RECURRING"}:
             return "NOT_FOUND"
         state.state = service_pb2.JOB_STATE_CANCELLED
@@ -99,9 +103,10 @@ class _InlineClient:
         raise AttributeError(f"The client of TestBackend has no {name}. Test this with vez.testing.broker()")
 
 
-def _state_of(target: Any, unique_key: str, tenant: str) -> service_pb2.LookupResponse:
+def _state_of(target: Any, unique_key: str, id: str, tenant: str) -> service_pb2.LookupResponse:
     unknown = service_pb2.LookupResponse(state=service_pb2.JOB_STATE_UNKNOWN)
-    return _states.get(_locate(getattr(target, "published", target), unique_key, tenant), unknown)
+    queue, unique_key, id, tenant = _locate(getattr(target, "published", target), unique_key, id, tenant)
+    return _states.get((queue, id or unique_key, tenant), unknown)
 
 
 class _Run:
@@ -117,7 +122,9 @@ class _Run:
         job = testing._delivered(queue, message, "default", lane, StopSignal())
         job.is_last_attempt = True
         state = service_pb2.LookupResponse(state=service_pb2.JOB_STATE_PENDING, message_id=job.id)
-        _states[queue, job.unique_key, message.tenant] = state
+        if has_handle := bool(message.handle or message.keep_ms or message.unique_key):
+            _states[queue, job.id, ""] = _states[queue, job.id, message.tenant] = state
+            _states[queue, job.unique_key or job.id, message.tenant] = state
         if message.HasField("batch"):
             job._effects.batch = message.batch
             self._counts(message.batch).unfinished += 1
@@ -130,7 +137,7 @@ class _Run:
             state.state = service_pb2.JOB_STATE_SCHEDULED
         else:
             self._ready.append((job, state))
-        return Published(job.id, "created", queue, message.tenant, job.unique_key)
+        return Published(job.id, "created", queue, message.tenant, job.unique_key, has_handle)
 
     def finish(self) -> None:
         while True:

@@ -220,16 +220,23 @@ class ImmediateClient(Client):
         self._relay_seconds = _arguments.seconds("timeout", arguments["timeout"])
 
     def lookup(
-        self, target: Handle | str, /, unique_key: str = "", *, tenant: str = "", wait: float | timedelta = 0
+        self,
+        target: Handle | str,
+        /,
+        unique_key: str = "",
+        *,
+        id: str = "",
+        tenant: str = "",
+        wait: float | timedelta = 0,
     ) -> Status:
         if (seconds := _arguments.seconds("wait", wait)) and (key := _committed_key(target, unique_key, tenant)):
             wait = self._await_relay(key, seconds)
-        return super().lookup(target, unique_key, tenant=tenant, wait=wait)
+        return super().lookup(target, unique_key, id=id, tenant=tenant, wait=wait)
 
-    def cancel(self, target: Handle | str, /, unique_key: str = "", *, tenant: str = "") -> CancelResult:
+    def cancel(self, target: Handle | str, /, unique_key: str = "", *, id: str = "", tenant: str = "") -> CancelResult:
         if key := _committed_key(target, unique_key, tenant):
             self._await_relay(key)
-        return super().cancel(target, unique_key, tenant=tenant)
+        return super().cancel(target, unique_key, id=id, tenant=tenant)
 
     def _await_relay(self, key: Key, seconds: float | None = None) -> float:
         """Waits for the rows that have this key now, by default up to the client's timeout. Returns the time left."""
@@ -263,7 +270,7 @@ class ImmediateClient(Client):
 
 
 def _committed_key(target: Handle | str, unique_key: str, tenant: str) -> Key | None:
-    """Returns None for a handle, whose message is already published."""
+    """Returns None for a handle or an ID, whose message is already published."""
     if not isinstance(target, str):
         return None
     key = Key(

@@ -94,34 +94,31 @@ class Command(BaseCommand):
             raise CommandError(f"Vez: {error}") from None
 
     def _run_while_declaring(self, client: Client, schedules: dict[str, list[Message]]) -> None:
-        """Declares the schedules in the background, so that a full queue cannot keep the worker from running tasks."""
-        failures = []
+        """Declares the schedules in the background, because only running tasks can end a full backlog or free a key.
+
+        Once the broker has answered, the client holds the declaration for as long as this process runs tasks.
+        """
+        failures: list[Exception] = []
 
         def declare(queue: str) -> None:
-            try:
-                self._declare_schedules(client, queue, schedules[queue])
-            except (VezError, TypeError, ValueError) as error:
-                failures.append(error)
-                client.close()
+            reported = ""
+            while True:
+                try:
+                    return client.declare_schedules(queue, schedules[queue])
+                except (VezError, TypeError, ValueError) as error:
+                    if not isinstance(error, VezError) or error.code in ("INVALID_ARGUMENT", "PERMISSION_DENIED"):
+                        failures.append(error)
+                        return client.close()
+                    if error.code != reported:
+                        self.stderr.write(f"Cannot declare the schedules of queue {queue}, retrying: {error}")
+                    reported = error.code
+                time.sleep(_RETRY_SECONDS)
 
         for queue in schedules:
             in_thread(partial(declare, queue))
         client.run()
         if failures:
             raise failures[0]
-
-    def _declare_schedules(self, client: Client, queue: str, schedules: list[Message]) -> None:
-        reported = ""
-        while True:
-            try:
-                return client.declare_schedules(queue, schedules)
-            except VezError as error:
-                if error.code in ("INVALID_ARGUMENT", "PERMISSION_DENIED"):
-                    raise
-                if error.code != reported:
-                    self.stderr.write(f"Cannot declare the schedules of queue {queue}, retrying: {error}")
-                reported = error.code
-            time.sleep(_RETRY_SECONDS)
 
     def _declare(self, backend: Backend, queue: str) -> None:
         """Waits for the broker. The client logs why it cannot be reached."""

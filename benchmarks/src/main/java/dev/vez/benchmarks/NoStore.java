@@ -1,17 +1,19 @@
 package dev.vez.benchmarks;
 
+import dev.vez.domain.id.MessageId;
 import dev.vez.domain.id.MessagePosition;
 import dev.vez.domain.id.QueueId;
 import dev.vez.domain.message.Bytes;
 import dev.vez.domain.message.FailureHistory;
-import dev.vez.domain.record.DeclaredSchedulesRecord;
 import dev.vez.domain.record.DelayedMessageRecord;
 import dev.vez.domain.record.FlowRecord;
 import dev.vez.domain.record.IdempotencyKeyCheckRecord;
 import dev.vez.domain.record.IdempotencyKeyRecord;
+import dev.vez.domain.record.JobRecord;
 import dev.vez.domain.record.LaneRecord;
 import dev.vez.domain.record.MessageRecord;
 import dev.vez.domain.record.RecordKey;
+import dev.vez.domain.record.SchedulesRecord;
 import dev.vez.domain.record.StateReader;
 import dev.vez.domain.record.StateRecord;
 import dev.vez.domain.record.UniqueKeyRecord;
@@ -64,12 +66,17 @@ final class NoStore implements StateReader {
   }
 
   @Override
+  public Optional<JobRecord> readJob(QueueId queue, MessageId id) {
+    return Optional.empty();
+  }
+
+  @Override
   public Optional<UniqueKeyRecord> readUniqueKey(QueueId queue, String name) {
     return Optional.empty();
   }
 
   @Override
-  public Optional<DeclaredSchedulesRecord> readDeclaredSchedules(QueueId queue) {
+  public Optional<SchedulesRecord> readSchedules(QueueId queue) {
     return Optional.empty();
   }
 

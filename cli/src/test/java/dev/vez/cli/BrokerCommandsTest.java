@@ -148,6 +148,8 @@ final class BrokerCommandsTest {
         "queue set q --max-attempts 4294967297 | must be a whole number from 0 to 999999",
         "queue set q --fair-by size            | must be \"messages\" or \"time\", but is size",
         "queue set q --keep-order yes          | must be true or false, but is yes",
+        "queue set q --retry-delays 1s,8d      | must be up to 16 durations of at most 7d",
+        "queue set q --retry-delays 1s,10      | expected a number and a unit",
         "queue set q --shared-limits a,,b      | expected up to 16 distinct names",
         "tenant set q acme --weight 0          | must be a whole number from 1 to",
         "limit set llm --rate 5/week           | must be 0, or a number from 0.000001 to",
@@ -293,7 +295,7 @@ final class BrokerCommandsTest {
     assertThat(vez("queue", "delete", "orders", "--yes", "--output", "json"))
         .isEqualTo(printed("{}\n"));
     assertThat(vez("redrive", "orders.dlq", "--output", "json"))
-        .isEqualTo(printed("{\"redriven\":\"1\"}\n"));
+        .isEqualTo(printed("{\"redriven\":\"1\",\"left\":\"0\"}\n"));
   }
 
   @Test
@@ -835,7 +837,7 @@ final class BrokerCommandsTest {
     assertThat(broker.requests)
         .containsExactly(
             NewMessage.newBuilder()
-                .setIdAsKey(true)
+                .setHandle(true)
                 .putHeaders("a", "1")
                 .putHeaders("b", "x=y")
                 .setPayload(ByteString.copyFromUtf8("hällo"))
@@ -849,7 +851,7 @@ final class BrokerCommandsTest {
     assertThat(broker.requests)
         .containsExactly(
             NewMessage.newBuilder()
-                .setIdAsKey(true)
+                .setHandle(true)
                 .setTenant("acme")
                 .putLimits("llm:tokens", 950)
                 .setTtlMs(0)
@@ -877,10 +879,7 @@ final class BrokerCommandsTest {
 
     assertThat(broker.requests)
         .containsExactly(
-            NewMessage.newBuilder()
-                .setIdAsKey(true)
-                .setPayload(ByteString.copyFrom(bytes))
-                .build());
+            NewMessage.newBuilder().setHandle(true).setPayload(ByteString.copyFrom(bytes)).build());
   }
 
   @Test
@@ -890,7 +889,28 @@ final class BrokerCommandsTest {
     assertThat(run.out().lines()).hasSize(600).allMatch(line -> line.startsWith("{\"message_id\""));
     assertThat(broker.requests)
         .hasSize(600)
-        .noneMatch(message -> ((NewMessage) message).getIdAsKey());
+        .noneMatch(message -> ((NewMessage) message).getHandle());
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"--count 2 --handle", "--idempotency-key k --keep 1m"})
+  void shouldAskForAHandle(String options) {
+    assertThat(vez(("publish orders text " + options).split(" ")).code()).isZero();
+
+    assertThat(broker.requests).isNotEmpty().allMatch(each -> ((NewMessage) each).getHandle());
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "batch release mail import-7",
+        "message delete mail id-1",
+        "queue purge mail",
+        "queue delete mail"
+      })
+  void shouldSayFirstThatMembersAreCancelled(String line) {
+    assertThat(vez(line.split(" ")).err()).containsPattern("(?i)cancel.* members.*add --yes");
+    assertThat(broker.requests).isEmpty();
   }
 
   @ParameterizedTest
@@ -1011,7 +1031,7 @@ final class BrokerCommandsTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"JOB_STATE_RUNNING", "JOB_STATE_CANCELLING"})
+  @ValueSource(strings = {"JOB_STATE_RUNNING", "JOB_STATE_WAITING_FOR_BATCH"})
   void shouldWaitForResultInSeveralCalls(JobState unfinished) {
     LookupResponse.Builder job = LookupResponse.newBuilder().setMessageId("id-1");
     broker.lookups.add(job.setState(unfinished).build());
@@ -1387,7 +1407,8 @@ final class BrokerCommandsTest {
         "publish orders text --count 0",
         "publish orders text --header Vez-Source=mail",
         "publish orders text --every 1m",
-        "publish orders text --keep 1m --idempotency-key k",
+        "publish orders text --catch-up 1h",
+        "cancel orders --tenant acme --all --id --yes",
         "publish orders text --on-conflict skip",
         "publish orders text --unique-key=",
         "publish orders text --unique-key k --on-conflict merge",

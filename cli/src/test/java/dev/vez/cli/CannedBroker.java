@@ -285,8 +285,7 @@ final class CannedBroker implements AutoCloseable {
               PublishResult.newBuilder()
                   .setMessageId("id-" + requests.size())
                   .setStatus(PublishStatus.PUBLISH_STATUS_CREATED)
-                  .setUniqueKey(
-                      message.getIdAsKey() ? "id-" + requests.size() : message.getUniqueKey()));
+                  .setUniqueKey(message.getUniqueKey()));
         }
         to.onNext(response.build());
       }

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.vez.domain.id.GroupId;
 import dev.vez.domain.message.Recurrence;
 import dev.vez.domain.queue.QueueStateMachine;
-import dev.vez.domain.record.UniqueKeyState;
+import dev.vez.domain.record.JobDetails;
 import dev.vez.engine.standalone.RestoredState;
 import dev.vez.ports.api.Lookup;
 import dev.vez.ports.api.PublishInput;
@@ -129,7 +129,7 @@ class ClockStepTest {
             node.accepted(node.services().messaging().lookup(new Lookup(QUEUE, "", "hourly", 0)))
                 .details())
         .isInstanceOfSatisfying(
-            UniqueKeyState.Schedule.class,
+            JobDetails.Schedule.class,
             schedule -> assertThat(schedule.plannedMillis()).isEqualTo(startMillis + 2 * HOUR));
   }
 

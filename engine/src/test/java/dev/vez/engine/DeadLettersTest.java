@@ -6,6 +6,7 @@ import dev.vez.domain.config.GroupSettings;
 import dev.vez.domain.id.LeaseId;
 import dev.vez.ports.api.QueueStats;
 import dev.vez.ports.api.Redrive;
+import dev.vez.ports.api.Redriven;
 import dev.vez.ports.delivery.Delivery;
 import dev.vez.ports.delivery.Settled;
 import dev.vez.ports.hooks.EnqueueHookOutput;
@@ -140,6 +141,7 @@ class DeadLettersTest {
     return node.services()
         .admin()
         .redrive(new Redrive(DEAD_LETTERS, 0, null, error, 0, isDryRun))
+        .thenApply(result -> result.map(Redriven::moved))
         .toCompletableFuture();
   }
 
@@ -237,6 +239,7 @@ class DeadLettersTest {
     return node.services()
         .admin()
         .redrive(new Redrive(queue, count, key, null, 0, isDryRun))
+        .thenApply(result -> result.map(Redriven::moved))
         .toCompletableFuture();
   }
 

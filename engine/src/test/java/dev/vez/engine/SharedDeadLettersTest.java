@@ -11,6 +11,7 @@ import dev.vez.domain.id.LeaseId;
 import dev.vez.ports.api.Problem;
 import dev.vez.ports.api.QueueSummary;
 import dev.vez.ports.api.Redrive;
+import dev.vez.ports.api.Redriven;
 import dev.vez.ports.api.SettingsAdmin.View;
 import dev.vez.ports.delivery.Delivery;
 import dev.vez.ports.delivery.DeliverySink;
@@ -63,7 +64,7 @@ class SharedDeadLettersTest {
         "orders",
         SOURCE
             .with(Setting.MAX_ATTEMPTS, 4)
-            .with(Setting.MAX_RETRY_DELAY, 0)
+            .with(Setting.RETRY_DELAYS, List.of(0L))
             .with(Setting.VISIBILITY_TIMEOUT, 2_000));
     node.accepted(node.publishAll("orders", 1, "a", "b", "c"));
     List<Delivery> all = new ArrayList<>();
@@ -142,6 +143,7 @@ class SharedDeadLettersTest {
     assertThat(depths("orders", "orders.dlq")).containsExactly(1L, 0L);
 
     node.createQueue(SHARED);
+    node.scheduler.advanceMillis(1_100); // The first retry delay.
     fail("orders");
 
     assertThat(depths("orders", SHARED)).containsExactly(0L, 1L);
@@ -265,7 +267,8 @@ class SharedDeadLettersTest {
     node.createQueue("orders", strict);
 
     assertInvalid(node.publish("mail.dlq", "no tenant"), "tenant");
-    assertThat(node.accepted(node.services().admin().redrive(Redrive.ofFila("mail.dlq", 0))))
+    assertThat(
+            node.accepted(node.services().admin().redrive(Redrive.ofFila("mail.dlq", 0))).moved())
         .isZero();
     assertThat(node.accepted(redrive("mail"))).isZero();
     assertThat(node.accepted(redrive(""))).as("its queue has accepted it before").isOne();
@@ -295,7 +298,8 @@ class SharedDeadLettersTest {
   private CompletionStage<Result<Long>> redrive(String destination) {
     return node.services()
         .admin()
-        .redrive(new Redrive(SHARED, 0, null, null, 0, false, destination, false, ""));
+        .redrive(new Redrive(SHARED, 0, null, null, 0, false, destination, false, ""))
+        .thenApply(result -> result.map(Redriven::moved));
   }
 
   private List<Long> depths(String... queues) {

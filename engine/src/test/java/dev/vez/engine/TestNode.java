@@ -227,6 +227,7 @@ public final class TestNode {
     start();
   }
 
+  /** Creates a queue as {@code fila.v1} does, so its first retry has no delay. */
   public String createQueue(String name) {
     return accepted(services().admin().createQueue(new NewQueue(name, "", "", 0)));
   }
@@ -305,6 +306,12 @@ public final class TestNode {
   /** A message without an idempotency key. */
   public static PublishInput.Message message(Map<String, String> headers, Bytes payload) {
     return new PublishInput.Message(MessageContent.of(headers, payload), "");
+  }
+
+  /** Content that only has a job type, which must be short ASCII text. */
+  public static MessageContent ofType(String type) {
+    String typeField = "\u0082\u0001" + (char) type.length() + type; // Field 16 in protobuf.
+    return new MessageContent(Bytes.wrap(typeField.getBytes(StandardCharsets.ISO_8859_1)));
   }
 
   /** A message without payload, whose headers have values of 8,000 characters. */

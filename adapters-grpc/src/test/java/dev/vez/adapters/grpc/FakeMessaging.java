@@ -40,6 +40,7 @@ public final class FakeMessaging implements Messaging {
   final List<PublishInput> enqueued = new CopyOnWriteArrayList<>();
   public final BlockingQueue<PublishInput> inputs = new LinkedBlockingQueue<>();
   final BlockingQueue<Lookup> lookups = new LinkedBlockingQueue<>();
+  final List<CancelRequest> cancellations = new CopyOnWriteArrayList<>();
   final List<SettleInput> settled = new CopyOnWriteArrayList<>();
   public final BlockingQueue<FakeSubscription> subscriptions = new LinkedBlockingQueue<>();
 
@@ -88,15 +89,21 @@ public final class FakeMessaging implements Messaging {
 
   @Override
   public CompletionStage<Result<List<CancelMessages.Result>>> cancel(CancelRequest request) {
+    cancellations.add(request);
     return CompletableFuture.completedStage(
-        Result.accepted(
-            Collections.nCopies(request.uniqueKeys().size(), CancelMessages.Result.CANCELLED)));
+        Result.accepted(List.of(CancelMessages.Result.values())));
   }
 
   @Override
-  public CompletionStage<Result<DeclareSchedules.Declared>> declareSchedules(PublishInput input) {
+  public CompletionStage<Result<DeclareSchedules.Declared>> declareSchedules(
+      PublishInput input, boolean isForced) {
     return publish(input)
-        .thenApply(result -> result.map(each -> new DeclareSchedules.Declared(each.size(), 0)));
+        .thenApply(
+            result ->
+                result.map(
+                    each ->
+                        new DeclareSchedules.Declared(
+                            each.size(), 0, /* isSuperseded= */ !isForced)));
   }
 
   @Override

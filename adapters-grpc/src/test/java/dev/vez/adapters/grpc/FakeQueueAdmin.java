@@ -11,6 +11,7 @@ import dev.vez.ports.api.QueueStats;
 import dev.vez.ports.api.QueueSummary;
 import dev.vez.ports.api.Rates;
 import dev.vez.ports.api.Redrive;
+import dev.vez.ports.api.Redriven;
 import dev.vez.ports.api.WorkerUse;
 import dev.vez.ports.result.Done;
 import dev.vez.ports.result.Rejection;
@@ -32,7 +33,7 @@ final class FakeQueueAdmin implements QueueAdmin {
   volatile List<QueueSummary> queues = List.of();
   volatile QueueStats stats =
       new QueueStats(new QueueSummary("orders", 0, 0, 0, 0, 0, 1), 0, 1, 1, List.of(), List.of());
-  volatile Supplier<CompletionStage<Result<Long>>> onRedrive = () -> answer(7L);
+  volatile Supplier<CompletionStage<Result<Redriven>>> onRedrive = () -> answer(new Redriven(7, 2));
   volatile DeliveryStatus status =
       new DeliveryStatus(DeliveryStatus.State.NO_CONSUMER, 0, 0, 0, 0, List.of(), List.of());
   private volatile @Nullable Rejection rejection;
@@ -54,7 +55,7 @@ final class FakeQueueAdmin implements QueueAdmin {
   }
 
   @Override
-  public CompletionStage<Result<Long>> redrive(Redrive redrive) {
+  public CompletionStage<Result<Redriven>> redrive(Redrive redrive) {
     redrives.add(redrive);
     return onRedrive.get();
   }

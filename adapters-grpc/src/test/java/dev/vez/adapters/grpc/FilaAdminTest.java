@@ -118,15 +118,17 @@ class FilaAdminTest {
   void shouldRedriveWithOptionsAsAsked() {
     VezAdminGrpc.VezAdminBlockingStub vez = VezAdminGrpc.newBlockingStub(server.connect());
 
-    vez.redrive(
-        dev.vez.protos.vez.v1.RedriveRequest.newBuilder()
-            .setDeadLetterQueue("orders.dlq")
-            .setCount(-1)
-            .setTenant("")
-            .setRatePerSecond(-1)
-            .setDryRun(true)
-            .build());
+    var response =
+        vez.redrive(
+            dev.vez.protos.vez.v1.RedriveRequest.newBuilder()
+                .setDeadLetterQueue("orders.dlq")
+                .setCount(-1)
+                .setTenant("")
+                .setRatePerSecond(-1)
+                .setDryRun(true)
+                .build());
 
+    assertThat(List.of(response.getRedriven(), response.getLeft())).containsExactly(7L, 2L);
     assertThat(server.admin.redrives)
         .as("the empty key is a key, and what is huge is not negative")
         .containsExactly(new Redrive("orders.dlq", Long.MAX_VALUE, "", null, 4_294_967_295L, true));

@@ -10,7 +10,7 @@ import dev.vez.adapters.grpc.codec.Failure;
 import dev.vez.domain.id.MessagePosition;
 import dev.vez.domain.message.Bytes;
 import dev.vez.domain.message.MessageMetadata;
-import dev.vez.domain.record.UniqueKeyState;
+import dev.vez.domain.record.JobDetails;
 import dev.vez.ports.api.PeekedMessages;
 import dev.vez.ports.api.QueueStats;
 import dev.vez.ports.api.QueueStats.SharedLimitStats;
@@ -116,9 +116,9 @@ class VezAdminTest {
         null,
         "place",
         null,
-        UniqueKeyState.NONE,
+        JobDetails.NONE,
         0,
-        new PeekedMessages.Links("", null, ""));
+        new PeekedMessages.Links("", null, "", /* isBlocked= */ false));
   }
 
   private List<MessageState> peek(MessageState state) {

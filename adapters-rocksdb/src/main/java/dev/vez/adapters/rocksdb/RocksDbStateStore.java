@@ -12,18 +12,20 @@ import dev.vez.adapters.rocksdb.folder.IndexFile;
 import dev.vez.adapters.rocksdb.folder.StoreFolders;
 import dev.vez.adapters.rocksdb.format.DamagedRowException;
 import dev.vez.adapters.rocksdb.format.StoreHeader;
+import dev.vez.domain.id.MessageId;
 import dev.vez.domain.id.MessagePosition;
 import dev.vez.domain.id.QueueId;
 import dev.vez.domain.message.Bytes;
 import dev.vez.domain.message.FailureHistory;
-import dev.vez.domain.record.DeclaredSchedulesRecord;
 import dev.vez.domain.record.DelayedMessageRecord;
 import dev.vez.domain.record.FlowRecord;
 import dev.vez.domain.record.IdempotencyKeyCheckRecord;
 import dev.vez.domain.record.IdempotencyKeyRecord;
+import dev.vez.domain.record.JobRecord;
 import dev.vez.domain.record.LaneRecord;
 import dev.vez.domain.record.MessageRecord;
 import dev.vez.domain.record.RecordKey;
+import dev.vez.domain.record.SchedulesRecord;
 import dev.vez.domain.record.StateRecord;
 import dev.vez.domain.record.UniqueKeyRecord;
 import dev.vez.ports.storage.AppliedPosition;
@@ -256,12 +258,17 @@ final class RocksDbStateStore implements StateStore {
 
   @Override
   public Optional<UniqueKeyRecord> readUniqueKey(QueueId queue, String uniqueKey) {
-    return read(RecordKey.Type.UNIQUE_KEY, () -> cache.uniqueKey(queue, uniqueKey));
+    return read(RecordKey.Type.UNIQUE_KEY, () -> rows.uniqueKey(queue, uniqueKey));
   }
 
   @Override
-  public Optional<DeclaredSchedulesRecord> readDeclaredSchedules(QueueId queue) {
-    return read(RecordKey.Type.DECLARED_SCHEDULES, () -> rows.declaredSchedules(queue));
+  public Optional<JobRecord> readJob(QueueId queue, MessageId id) {
+    return read(RecordKey.Type.JOB, () -> cache.job(new RecordKey.OfJob(queue, id)));
+  }
+
+  @Override
+  public Optional<SchedulesRecord> readSchedules(QueueId queue) {
+    return read(RecordKey.Type.SCHEDULES, () -> rows.schedules(queue));
   }
 
   @Override

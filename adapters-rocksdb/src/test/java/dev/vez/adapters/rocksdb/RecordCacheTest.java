@@ -9,16 +9,16 @@ import dev.vez.domain.id.QueueId;
 import dev.vez.domain.message.MessageMetadata;
 import dev.vez.domain.message.Place;
 import dev.vez.domain.message.RowKind;
+import dev.vez.domain.record.JobDetails;
+import dev.vez.domain.record.JobRecord;
 import dev.vez.domain.record.LaneMessageRecord;
 import dev.vez.domain.record.LaneRecord;
 import dev.vez.domain.record.Mutation;
 import dev.vez.domain.record.Mutation.Put;
 import dev.vez.domain.record.Mutation.Remove;
+import dev.vez.domain.record.RecordKey.OfJob;
 import dev.vez.domain.record.RecordKey.OfLane;
 import dev.vez.domain.record.RecordKey.OfLaneMessage;
-import dev.vez.domain.record.RecordKey.OfUniqueKey;
-import dev.vez.domain.record.UniqueKeyRecord;
-import dev.vez.domain.record.UniqueKeyState;
 import dev.vez.ports.storage.AppliedPosition;
 import dev.vez.ports.storage.RecordImage;
 import dev.vez.ports.storage.StoreWrite;
@@ -30,13 +30,12 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The cache of lanes and unique keys never changes what a store returns. */
+/** The cache of lanes and jobs never changes what a store returns. */
 class RecordCacheTest {
 
   private static final QueueId QUEUE = new QueueId(1, 0);
   private static final MessageId ID = new MessageId(1, 1);
   private static final String TENANT = "a";
-  private static final String KEY = "key";
   private static final int POSITIONS = 24;
 
   private final Random random = new Random(1);
@@ -66,7 +65,7 @@ class RecordCacheTest {
         String lane = lane();
         assertThat(store.readLane(QUEUE, TENANT, lane))
             .isEqualTo(model.readLane(QUEUE, TENANT, lane));
-        assertThat(store.readUniqueKey(QUEUE, KEY)).isEqualTo(model.readUniqueKey(QUEUE, KEY));
+        assertThat(store.readJob(QUEUE, ID)).isEqualTo(model.readJob(QUEUE, ID));
         // Mostly from the start, as deliveries do.
         var start = random.nextInt(4) == 0 ? position() : MessagePosition.NONE;
         var from = new OfLaneMessage(QUEUE, TENANT, lane, start);
@@ -84,20 +83,20 @@ class RecordCacheTest {
     } else if (percent < 1) {
       return new Remove(new OfLane(QUEUE, TENANT, lane()));
     } else if (percent < 3) {
-      return new Remove(new OfUniqueKey(QUEUE, KEY));
+      return new Remove(new OfJob(QUEUE, ID));
     } else if (percent < 8) {
       return new Put(
-          new UniqueKeyRecord(
+          new JobRecord(
               QUEUE,
-              KEY,
               ID,
+              TENANT,
               TENANT,
               new Place.Delayed(step, RowKind.RESULT),
               position(),
-              UniqueKeyState.NONE));
+              percent < 6 ? JobDetails.NONE : JobDetails.Outcome.SUCCEEDED));
     } else if (percent < 20) {
       return new Put(
-          new LaneRecord(QUEUE, TENANT, lane(), step, 0, position(), null, 0, null, 0, 0));
+          new LaneRecord(QUEUE, TENANT, lane(), step, 0, position(), null, 0, null, 0, 0, null));
     } else if (percent < 50) {
       return new Remove(new OfLaneMessage(QUEUE, TENANT, lane(), position()));
     }

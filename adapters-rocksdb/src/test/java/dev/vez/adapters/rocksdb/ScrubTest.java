@@ -80,7 +80,7 @@ class ScrubTest {
 
   private Mutation erased() {
     return new Mutation.Put(
-        new GroupRecord(1, 1, GroupSettings.DEFAULT, QueueId.NONE, 0, null, index + 1));
+        new GroupRecord(1, 1, GroupSettings.DEFAULT, QueueId.NONE, 0, null, index + 1, 0));
   }
 
   private static PayloadRecord payload(int ordinal, String text) {

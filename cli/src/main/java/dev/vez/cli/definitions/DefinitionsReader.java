@@ -173,6 +173,12 @@ final class DefinitionsReader {
       case CHOICE, QUEUE, SCRIPT -> value instanceof String ? value : null;
       case MAP -> value instanceof TomlTable table ? texts(table.toMap()) : null;
       case LIST -> strings(value);
+      case DURATIONS ->
+          value instanceof TomlArray array
+                  && !array.isEmpty()
+                  && array.toList().stream().allMatch(Long.class::isInstance)
+              ? array.toList()
+              : null;
     };
   }
 

@@ -47,8 +47,7 @@ import picocli.CommandLine.Parameters;
       BatchCommand.Add.class,
       BatchCommand.Close.class,
       BatchCommand.Members.class,
-      BatchCommand.Release.class,
-      BatchCommand.Delete.class
+      BatchCommand.Release.class
     },
     footer = {
       "",
@@ -211,7 +210,9 @@ public final class BatchCommand {
         names = "--batch-timeout",
         paramLabel = "DURATION",
         converter = DurationConverter.class,
-        description = "Dead-letter the follow-up if the batch takes longer (default: 7d).")
+        description =
+            "If the open batch gets no new member for this long, cancel its members and"
+                + " dead-letter the follow-up (default: 7d).")
     private Duration timeout = Duration.ofDays(7);
 
     @Override
@@ -380,32 +381,23 @@ public final class BatchCommand {
 
   @Command(
       name = "release",
-      description = "Runs the follow-up now. Unfinished members continue as ordinary jobs.",
+      description = "Cancels the unfinished members of a batch, and runs its follow-up now.",
       footer = {"", "Example: vez batch release mail import-7 --tenant acme"})
   static final class Release extends OfBatchOrKey {
-    @Override
-    void runOnBatch(BrokerSession session) {
-      apply(session, BatchAction.BATCH_ACTION_RELEASE, "Released the follow-up of");
-    }
-  }
-
-  @Command(
-      name = "delete",
-      description = "Cancels a batch like vez cancel, but frees its key at once.",
-      footer = {"", "Example: vez batch delete mail import-7 --tenant acme"})
-  static final class Delete extends OfBatchOrKey {
 
     @Mixin private Confirmation confirmation = new Confirmation();
 
     @Override
     protected void check() {
       super.check();
-      confirmation.require("Delete batch " + TerminalText.of(batch.getUniqueKey()) + "?");
+      confirmation.require(
+          "Cancel the unfinished members of batch %s, and run its follow-up now?"
+              .formatted(TerminalText.of(batch.getUniqueKey())));
     }
 
     @Override
     void runOnBatch(BrokerSession session) {
-      apply(session, BatchAction.BATCH_ACTION_DELETE, "Deleted");
+      apply(session, BatchAction.BATCH_ACTION_RELEASE, "Released the follow-up of");
     }
   }
 }

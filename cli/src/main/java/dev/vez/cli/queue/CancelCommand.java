@@ -2,6 +2,7 @@ package dev.vez.cli.queue;
 
 import dev.vez.cli.support.BrokerCommand;
 import dev.vez.cli.support.BrokerSession;
+import dev.vez.cli.support.CommandFailure;
 import dev.vez.cli.support.Confirmation;
 import dev.vez.cli.support.TerminalText;
 import dev.vez.protos.vez.v1.CancelAllRequest;
@@ -12,7 +13,6 @@ import dev.vez.protos.vez.v1.CancelResult;
 import dev.vez.protos.vez.v1.VezServiceGrpc;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.IntStream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -22,13 +22,14 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "cancel",
     description = {
-      "Cancels messages by unique key, or all messages of a tenant.",
-      "Cancelled messages are no longer delivered, and running jobs are told to stop."
+      "Cancels jobs, batches or schedules by unique key or ID, or all messages of a tenant.",
+      "Nothing that is cancelled starts again, and running jobs are told to stop. Fails if a job is a dead letter."
     },
     footer = {
       "",
       "Examples:",
       "  vez cancel mail invoice-42 --tenant acme",
+      "  vez cancel mail --id 01a20b7e-8250-7000-85c8-923e69af1108",
       "  vez cancel mail --tenant acme --all"
     })
 public final class CancelCommand extends BrokerCommand {
@@ -39,29 +40,27 @@ public final class CancelCommand extends BrokerCommand {
   @Parameters(
       index = "1..*",
       arity = "0..*",
-      paramLabel = "KEY",
-      description = "Up to 1,000 unique keys, or IDs of messages that have their ID as key.")
-  private List<String> keys = new ArrayList<>();
+      paramLabel = "JOB",
+      description = "Up to 1,000 unique keys or IDs. A key covers all jobs that have it.")
+  private List<String> jobs = new ArrayList<>();
 
-  @Option(
-      names = "--tenant",
-      paramLabel = "TENANT",
-      description = "Tenant the messages were published for.")
-  private String tenant = "";
+  @Mixin private JobNames names = new JobNames();
 
   @Option(
       names = "--all",
-      description = "Cancel all messages of --tenant. Messages without a tenant belong to default.")
+      description =
+          "Cancel all messages of --tenant, except declared schedules. Messages without a tenant"
+              + " belong to default.")
   private boolean all;
 
   @Mixin private Confirmation confirmation = new Confirmation();
 
   @Override
   protected void check() {
-    if (all != keys.isEmpty()) {
-      throw usageError("specify either KEY or --all");
+    if (all != jobs.isEmpty() || (all && names.areIds)) {
+      throw usageError("specify either JOB or --all");
     }
-    if (all && tenant.isEmpty()) {
+    if (all && names.tenant.isEmpty()) {
       throw usageError("--all requires --tenant");
     }
     if (all) {
@@ -70,7 +69,7 @@ public final class CancelCommand extends BrokerCommand {
   }
 
   private String whose() {
-    return "tenant \"%s\" in queue \"%s\"".formatted(TerminalText.of(tenant), queue);
+    return "tenant \"%s\" in queue \"%s\"".formatted(TerminalText.of(names.tenant), queue);
   }
 
   @Override
@@ -78,7 +77,7 @@ public final class CancelCommand extends BrokerCommand {
     if (all) {
       cancelAll(session);
     } else {
-      cancelByKey(session);
+      cancelEach(session);
     }
   }
 
@@ -86,40 +85,45 @@ public final class CancelCommand extends BrokerCommand {
     CancelAllResponse response =
         session.callForLong(
             VezServiceGrpc.getCancelAllMethod(),
-            CancelAllRequest.newBuilder().setQueue(queue).setTenant(tenant).build());
+            CancelAllRequest.newBuilder().setQueue(queue).setTenant(names.tenant).build());
     long count = response.getCancelled();
     print(
         response,
         "Cancelled %d %s of %s".formatted(count, count == 1 ? "message" : "messages", whose()));
   }
 
-  private void cancelByKey(BrokerSession session) {
+  private CancelRequest request() {
+    CancelRequest.Builder request =
+        CancelRequest.newBuilder().setQueue(queue).setTenant(names.tenant);
+    return (names.areIds ? request.addAllMessageIds(jobs) : request.addAllUniqueKeys(jobs)).build();
+  }
+
+  private void cancelEach(BrokerSession session) {
     CancelResponse response =
-        session.call(
-            VezServiceGrpc.getCancelMethod(),
-            CancelRequest.newBuilder()
-                .setQueue(queue)
-                .setTenant(tenant)
-                .addAllUniqueKeys(keys)
-                .build());
+        names.call(jobs, () -> session.call(VezServiceGrpc.getCancelMethod(), request()));
+    List<String> notFound = new ArrayList<>();
     List<String> lines = new ArrayList<>();
-    for (int i = 0; i < keys.size(); i++) {
-      String key = "\"" + TerminalText.of(keys.get(i)) + "\"";
+    for (int i = 0; i < jobs.size(); i++) {
+      String job = "\"" + TerminalText.of(jobs.get(i)) + "\"";
       lines.add(
           switch (response.getResults(i)) {
-            case CANCEL_RESULT_CANCELLED -> "Cancelled: " + key;
-            case CANCEL_RESULT_RUNNING -> "Running: " + key + " is told to stop";
-            case CANCEL_RESULT_NOT_FOUND -> "Not found: " + key;
-            case CANCEL_RESULT_UNSPECIFIED, UNRECOGNIZED -> "Unknown result: " + key;
+            case CANCEL_RESULT_CANCELLED -> "Cancelled: " + job;
+            case CANCEL_RESULT_RUNNING -> "Running: " + job + " is told to stop";
+            case CANCEL_RESULT_DEAD -> "Dead letter: " + job;
+            case CANCEL_RESULT_NOT_FOUND -> {
+              notFound.add(jobs.get(i));
+              yield "Not found: " + job;
+            }
+            case CANCEL_RESULT_UNSPECIFIED, UNRECOGNIZED -> "Unknown result: " + job;
           });
     }
     print(response, String.join("\n", lines));
-    if (IntStream.range(0, keys.size())
-        .anyMatch(
-            i ->
-                response.getResults(i) == CancelResult.CANCEL_RESULT_NOT_FOUND
-                    && JobTexts.looksLikeId(keys.get(i)))) {
-      note(JobTexts.ID_ADVICE);
+    JobNames.noteIfIds(this, notFound);
+    if (response.getResultsList().contains(CancelResult.CANCEL_RESULT_DEAD)) {
+      throw new CommandFailure(
+          "a dead letter cannot be cancelled. Find it with `vez queue peek "
+              + queue
+              + " --state dead`, and then use `vez message delete` or `vez message redrive`");
     }
   }
 }

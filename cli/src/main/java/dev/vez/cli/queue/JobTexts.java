@@ -2,17 +2,13 @@ package dev.vez.cli.queue;
 
 import dev.vez.cli.support.DurationConverter;
 import dev.vez.cli.support.TerminalText;
+import dev.vez.domain.catalogue.Catalogue;
 import dev.vez.protos.vez.v1.BatchCounts;
 import dev.vez.protos.vez.v1.Repeat;
 import java.time.Duration;
 
 /** Texts for unique keys, batches and recurring schedules. */
 final class JobTexts {
-
-  static final String ID_ADVICE =
-      "Note: an ID finds a message only if it is also the message's key, which excludes"
-          + " messages that were published in bulk, or with a unique or idempotency key."
-          + " --tenant must match too.";
 
   private JobTexts() {}
 
@@ -21,17 +17,16 @@ final class JobTexts {
     return TerminalText.of(place.split("\\.", 2)[0]);
   }
 
-  static boolean looksLikeId(String key) {
-    return key.matches("\\p{XDigit}{8}(-\\p{XDigit}{4}){3}-\\p{XDigit}{12}");
+  /** Returns a field of a message's first line; empty without a key. */
+  static String key(String uniqueKey) {
+    return uniqueKey.isEmpty() ? "" : "  key=" + TerminalText.of(uniqueKey);
   }
 
-  /** Returns a field of a message's first line; empty if the key would only repeat the ID. */
-  static String key(String uniqueKey, String id) {
-    return uniqueKey.isEmpty() || uniqueKey.equals(id) ? "" : "  key=" + TerminalText.of(uniqueKey);
-  }
-
-  static String cancelling(BatchCounts counts) {
-    return "cancelling its batch (%s)".formatted(members(counts));
+  /** Returns the sentence that precedes the question whether to delete messages of a queue. */
+  static String deletionWarning(String queue) {
+    return Catalogue.isDeadLetterName(queue)
+        ? ""
+        : "Deleting the follow-up of a batch cancels its members, in any queue. ";
   }
 
   /** Describes the batch of a follow-up that no longer waits. */
@@ -40,9 +35,11 @@ final class JobTexts {
   }
 
   static String rule(Repeat rule) {
-    return rule.getJitterMs() == 0
-        ? times(rule)
-        : times(rule) + ", jitter " + DurationConverter.text(Duration.ofMillis(rule.getJitterMs()));
+    return times(rule) + part("jitter", rule.getJitterMs()) + part("catch-up", rule.getCatchUpMs());
+  }
+
+  private static String part(String name, long millis) {
+    return millis == 0 ? "" : ", " + name + " " + DurationConverter.text(Duration.ofMillis(millis));
   }
 
   private static String times(Repeat rule) {
@@ -58,7 +55,7 @@ final class JobTexts {
     return "%s batch (%s)".formatted(isClosed ? "a closed" : "an open", members(counts));
   }
 
-  static String members(BatchCounts counts) {
+  private static String members(BatchCounts counts) {
     return "%d unfinished, %d succeeded, %d failed, %d dropped"
         .formatted(
             counts.getUnfinished(), counts.getSucceeded(), counts.getFailed(), counts.getDropped());

@@ -13,9 +13,11 @@ import dev.vez.protos.vez.v1.VezServiceGrpc;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.EnumSet;
+import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -23,13 +25,14 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "lookup",
     description = {
-      "Shows the state, progress and result of a message.",
-      "Outcomes are available only for messages published with --keep."
+      "Shows the state, progress and result of a job, by unique key or ID.",
+      "Outcomes are available only for jobs published with --keep."
     },
     footer = {
       "",
       "Examples:",
       "  vez lookup reports nightly --tenant acme",
+      "  vez lookup mail --id 01a20b7e-8250-7000-85c8-923e69af1108",
       "  vez lookup llm doc-42 --tenant acme --wait 1m"
     })
 public final class LookupCommand extends BrokerCommand {
@@ -41,23 +44,18 @@ public final class LookupCommand extends BrokerCommand {
           JobState.JOB_STATE_PENDING,
           JobState.JOB_STATE_RUNNING,
           JobState.JOB_STATE_RETRYING,
-          JobState.JOB_STATE_RECURRING,
-          JobState.JOB_STATE_CANCELLING);
+          JobState.JOB_STATE_RECURRING);
 
   @Parameters(index = "0", paramLabel = "QUEUE", description = "Name of the queue.")
   private String queue = "";
 
   @Parameters(
       index = "1",
-      paramLabel = "KEY",
-      description = "Unique key of the message, or its ID if that is its key.")
-  private String key = "";
+      paramLabel = "JOB",
+      description = "Unique key or ID of the job. A key means the newest job that has it.")
+  private String name = "";
 
-  @Option(
-      names = "--tenant",
-      paramLabel = "TENANT",
-      description = "Tenant the message was published for.")
-  private String tenant = "";
+  @Mixin private JobNames names = new JobNames();
 
   @Option(
       names = "--wait",
@@ -68,22 +66,27 @@ public final class LookupCommand extends BrokerCommand {
 
   @Override
   protected void run(BrokerSession session) {
-    LookupRequest.Builder request =
-        LookupRequest.newBuilder().setQueue(queue).setTenant(tenant).setUniqueKey(key);
     long leftMillis = wait.toMillis();
     LookupResponse job;
     do {
-      request.setWaitMs((int) Math.min(leftMillis, Lookup.WAIT_MILLIS_MAX));
-      job =
-          leftMillis == 0
-              ? session.call(VezServiceGrpc.getLookupMethod(), request.build())
-              : session.callForLong(VezServiceGrpc.getLookupMethod(), request.build());
-      leftMillis -= request.getWaitMs();
+      int waitMillis = (int) Math.min(leftMillis, Lookup.WAIT_MILLIS_MAX);
+      job = names.call(List.of(name), () -> lookup(session, waitMillis));
+      leftMillis -= waitMillis;
     } while (leftMillis > 0 && UNFINISHED.contains(job.getState()));
     print(job, this::printForPeople);
-    if (job.getState() == JobState.JOB_STATE_UNKNOWN && JobTexts.looksLikeId(key)) {
-      note(JobTexts.ID_ADVICE);
+    if (job.getState() == JobState.JOB_STATE_UNKNOWN) {
+      JobNames.noteIfIds(this, List.of(name));
     }
+  }
+
+  private LookupResponse lookup(BrokerSession session, int waitMillis) {
+    LookupRequest.Builder builder =
+        LookupRequest.newBuilder().setQueue(queue).setTenant(names.tenant).setWaitMs(waitMillis);
+    LookupRequest request =
+        (names.areIds ? builder.setMessageId(name) : builder.setUniqueKey(name)).build();
+    return waitMillis == 0
+        ? session.call(VezServiceGrpc.getLookupMethod(), request)
+        : session.callForLong(VezServiceGrpc.getLookupMethod(), request);
   }
 
   private void printForPeople(LookupResponse job) {
@@ -95,9 +98,10 @@ public final class LookupCommand extends BrokerCommand {
           case JOB_STATE_UNKNOWN -> "unknown (never published, or ended and not kept)";
           case JOB_STATE_SCHEDULED, JOB_STATE_RETRYING -> state + ", due in " + due;
           case JOB_STATE_WAITING_FOR_BATCH ->
-              "waiting for %s, times out in %s"
-                  .formatted(JobTexts.batch(job.getCounts(), job.getClosed()), due);
-          case JOB_STATE_CANCELLING -> JobTexts.cancelling(job.getCounts());
+              "waiting for "
+                  + JobTexts.batch(job.getCounts(), job.getClosed())
+                  + (job.getClosed() ? "" : ", times out in " + due + " without a new member");
+          case JOB_STATE_REPLACED -> "replaced by a newer job with the same key";
           case JOB_STATE_RECURRING -> state + " " + JobTexts.rule(job.getRepeat());
           default -> state;
         });
@@ -108,11 +112,10 @@ public final class LookupCommand extends BrokerCommand {
           job.getPaused() ? "paused" : Instant.ofEpochMilli(job.getNextRunMs()) + ", in " + due);
       long last = job.getLastRunMs();
       line("Last run", last == 0 ? "none" : Instant.ofEpochMilli(last).toString());
-      line("Skipped", Long.toString(job.getSkippedRuns()));
+      long skipped = job.getSkippedRuns();
+      line("Skipped", skipped == 0 ? "0" : skipped + " (unfinished runs, outages or pauses)");
     }
-    if (job.hasCounts()
-        && job.getState() != JobState.JOB_STATE_WAITING_FOR_BATCH
-        && job.getState() != JobState.JOB_STATE_CANCELLING) {
+    if (job.hasCounts() && job.getState() != JobState.JOB_STATE_WAITING_FOR_BATCH) {
       line("Members", JobTexts.outcome(job.getCounts()));
     }
     line("Attempts", job.getAttempts() == 0 ? "" : job.getAttempts() + " failed");

@@ -37,7 +37,7 @@ public final class MessageCommand {
   /** Options before the name of the subcommand. */
   @Mixin @Nullable BrokerOptions broker;
 
-  /** The broker has no index by ID, so these commands search the lists of the queue. */
+  /** The broker has no index of all IDs, so these commands search the lists of the queue. */
   abstract static class OfOneMessage extends BrokerCommand {
 
     @Parameters(index = "0", paramLabel = "QUEUE", description = "Name of the queue.")
@@ -170,7 +170,10 @@ public final class MessageCommand {
 
   @Command(
       name = "delete",
-      description = "Permanently deletes a message. For a running job, use vez stop --drop.",
+      description = {
+        "Permanently deletes a message. For a running job, use vez stop --drop.",
+        "Deleting a follow-up cancels its batch, and deleting a schedule cancels its run."
+      },
       footer = {"", "Example: vez message delete orders 01a20b7e-8250-7000-85c8-923e69af1108"})
   static final class Delete extends OfOneMessage {
 
@@ -178,7 +181,9 @@ public final class MessageCommand {
 
     @Override
     protected void check() {
-      confirmation.require("Delete message %s of queue \"%s\"?".formatted(messageId(), queue));
+      confirmation.require(
+          JobTexts.deletionWarning(queue)
+              + "Delete message %s of queue \"%s\"?".formatted(messageId(), queue));
     }
 
     @Override

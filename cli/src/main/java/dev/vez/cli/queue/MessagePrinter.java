@@ -29,7 +29,7 @@ final class MessagePrinter {
   void print(Delivery delivery) {
     Message message = delivery.getMessage();
     String details =
-        JobTexts.key(delivery.getUniqueKey(), message.getId())
+        JobTexts.key(delivery.getUniqueKey())
             + (delivery.hasCounts()
                 ? "  batch=(" + JobTexts.outcome(delivery.getCounts()) + ")"
                 : "");

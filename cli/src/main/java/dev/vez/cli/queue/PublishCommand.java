@@ -39,9 +39,8 @@ import picocli.CommandLine.Parameters;
     description = "Publishes a message and prints its ID once the message is durable.",
     footer = {
       "",
-      "The ID is also the message's key for `vez lookup` and `vez cancel`, except with"
-          + " --unique-key, --idempotency-key or --count. Duplicates, skips and replacements are"
-          + " reported on standard error.",
+      "`vez lookup` and `vez cancel` accept the ID; with --count, that needs --handle. Duplicates,"
+          + " skips and replacements are reported on standard error.",
       "",
       "Examples:",
       "  vez publish orders 'hello' --tenant acme",
@@ -170,6 +169,20 @@ public final class PublishCommand extends BrokerCommand {
   private @Nullable Duration jitter;
 
   @Option(
+      names = "--catch-up",
+      paramLabel = "DURATION",
+      converter = DurationConverter.class,
+      description =
+          "Make up for each run that the schedule has missed within this time, such as 7d"
+              + " (default: an outage leaves one run).")
+  private @Nullable Duration catchUp;
+
+  @Option(
+      names = "--handle",
+      description = "Let `vez lookup` and `vez cancel` find the ID (default, except with --count).")
+  private boolean handle;
+
+  @Option(
       names = "--keep",
       paramLabel = "DURATION",
       converter = DurationConverter.class,
@@ -207,8 +220,9 @@ public final class PublishCommand extends BrokerCommand {
     if (every != null && cron != null) {
       throw usageError("--every cannot be combined with --cron");
     }
-    if (jitter != null && every == null && cron == null) {
-      throw usageError("--jitter requires --every or --cron");
+    if ((jitter != null || catchUp != null) && every == null && cron == null) {
+      throw usageError(
+          (jitter == null ? "--catch-up" : "--jitter") + " requires --every or --cron");
     }
     if (zone != null && cron == null) {
       throw usageError("--zone requires --cron");
@@ -229,9 +243,6 @@ public final class PublishCommand extends BrokerCommand {
     if (uniqueKey == null && (every != null || cron != null || onConflict != null)) {
       throw usageError("--every, --cron and --on-conflict require --unique-key");
     }
-    if (uniqueKey == null && keep != null && !idempotencyKey.isEmpty()) {
-      throw usageError("--keep with --idempotency-key requires --unique-key");
-    }
     if (!maxDelay.isZero() && onConflict != OnConflict.REPLACE) {
       throw usageError("--max-delay requires --on-conflict replace");
     }
@@ -248,7 +259,7 @@ public final class PublishCommand extends BrokerCommand {
     }
     if (uniqueKey != null) {
       message = message.uniqueKey(uniqueKey);
-    } else if (count == 1 && idempotencyKey.isEmpty()) {
+    } else if (handle || count == 1) {
       message = message.handle(true);
     }
     if (onConflict != null) {
@@ -275,6 +286,9 @@ public final class PublishCommand extends BrokerCommand {
     }
     if (jitter != null) {
       message = message.jitter(jitter);
+    }
+    if (catchUp != null) {
+      message = message.catchUp(catchUp);
     }
     if (keep != null) {
       message = message.keep(keep);
@@ -336,6 +350,7 @@ public final class PublishCommand extends BrokerCommand {
             .setMessageId(sent.id())
             .setStatus(PublishStatus.valueOf("PUBLISH_STATUS_" + sent.status().name()))
             .setUniqueKey(sent.uniqueKey())
+            .setHasHandle(sent.hasHandle())
             .build(),
         _ -> printForPeople(sent));
   }
@@ -348,11 +363,14 @@ public final class PublishCommand extends BrokerCommand {
       case CREATED, PENDING -> {}
       case DUPLICATE -> note("Duplicate: nothing was published; the ID is the earlier message's");
       case SKIPPED -> note("Skipped: the message with this ID already holds the key " + key);
-      case REPLACED -> note("Replaced the message that held the key " + key);
+      case REPLACED ->
+          note(
+              every == null && cron == null
+                  ? "Replaced the message that held the key " + key
+                  : "Updated the schedule " + key);
     }
-    String expected = uniqueKey == null ? sent.id() : uniqueKey;
-    if (count == 1 && !sent.uniqueKey().isEmpty() && !sent.uniqueKey().equals(expected)) {
-      note("The queue's script chose the key " + key + "; use it to look up or cancel the message");
+    if (count == 1 && !sent.uniqueKey().isEmpty() && !sent.uniqueKey().equals(uniqueKey)) {
+      note("The queue's script chose the key " + key);
     }
   }
 

@@ -32,8 +32,8 @@ final class QueueDeleteCommand extends BrokerCommand {
             ? ("Delete the dead-letter queue \"%s\" and all its messages, so that failed"
                     + " messages are retried indefinitely?")
                 .formatted(name)
-            : "Delete queue \"%s\", its dead-letter queue and all their messages, including scheduled and running ones?"
-                .formatted(name));
+            : "%sDelete queue \"%s\", its dead-letter queue and all their messages, including scheduled and running ones?"
+                .formatted(JobTexts.deletionWarning(name), name));
   }
 
   @Override

@@ -152,15 +152,15 @@ final class QueuePeekCommand extends BrokerCommand {
         switch (peeked.getState()) {
           case MESSAGE_STATE_PENDING -> "pending";
           case MESSAGE_STATE_RUNNING -> "running";
-          case MESSAGE_STATE_SCHEDULED -> "scheduled";
+          case MESSAGE_STATE_SCHEDULED ->
+              peeked.getBlocked() ? "waiting for a running job with the same key" : "scheduled";
           case MESSAGE_STATE_RETRYING -> "retrying";
           case MESSAGE_STATE_WAITING_FOR_BATCH ->
-              peeked.getCancelled()
-                  ? JobTexts.cancelling(peeked.getCounts())
-                  : "waiting for " + JobTexts.batch(peeked.getCounts(), peeked.getClosed());
+              "waiting for " + JobTexts.batch(peeked.getCounts(), peeked.getClosed());
           case MESSAGE_STATE_RECURRING ->
               "recurring "
                   + JobTexts.rule(peeked.getRepeat())
+                  + (peeked.getDeclared() ? ", declared" : "")
                   + (peeked.getPaused() ? ", paused" : "");
           case MESSAGE_STATE_UNSPECIFIED, UNRECOGNIZED -> "unknown";
         };
@@ -181,7 +181,7 @@ final class QueuePeekCommand extends BrokerCommand {
                             MessagePrinter.instant(message.getTimestamps().getPublishedAt()),
                             Instant.now())),
                     peeked.getPayloadBytes())
-            + JobTexts.key(peeked.getUniqueKey(), message.getId())
+            + JobTexts.key(peeked.getUniqueKey())
             + (peeked.hasRun()
                 ? "  schedule=" + TerminalText.of(peeked.getRun().getSchedule())
                 : "")

@@ -18,7 +18,7 @@ import picocli.CommandLine.Parameters;
     name = "purge",
     description = {
       "Permanently deletes messages of a queue, including scheduled ones.",
-      "Running jobs are not affected. The broker finishes the purge even if this command is"
+      "Running jobs and schedules are not affected. The broker finishes the purge even if this command is"
           + " interrupted."
     },
     footer = {
@@ -47,8 +47,9 @@ final class QueuePurgeCommand extends BrokerCommand {
   protected void check() {
     filter.check(this);
     confirmation.require(
-        "Delete %s of queue \"%s\"%s%s?"
+        "%sDelete %s of queue \"%s\"%s%s?"
             .formatted(
+                JobTexts.deletionWarning(queue),
                 olderThan.isZero()
                     ? "all messages"
                     : "messages older than " + DurationConverter.text(olderThan),

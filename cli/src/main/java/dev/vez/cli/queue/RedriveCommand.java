@@ -16,6 +16,7 @@ import picocli.CommandLine.Parameters;
     name = "redrive",
     description = {
       "Redrives dead letters: returns them to their original queues.",
+      "A dead letter stays while an unfinished job holds its unique key.",
       "The broker finishes the redrive even if this command is interrupted."
     },
     footer = {"", "Example: vez redrive orders.dlq --tenant acme --dry-run"})
@@ -84,5 +85,11 @@ public final class RedriveCommand extends BrokerCommand {
         dryRun
             ? "Would redrive " + messages + " from \"" + queue + "\""
             : "Redrive complete: " + messages + " from \"" + queue + "\"");
+    if (response.getLeft() > 0) {
+      note(
+          "Left %d %s, because unfinished jobs hold the same unique keys. Redrive again later, or delete what is outdated."
+              .formatted(
+                  response.getLeft(), response.getLeft() == 1 ? "dead letter" : "dead letters"));
+    }
   }
 }

@@ -38,7 +38,11 @@ public final class ScheduleCommand {
 
   @Command(
       name = "list",
-      description = "Lists the schedules of a queue.",
+      description = {
+        "Lists the schedules of a queue.",
+        "SKIPPED counts the planned times that got no run, because of an unfinished run, an outage"
+            + " or a pause. A declared schedule can be paused, but only its declaration ends it."
+      },
       footer = {"", "Example: vez schedule list reports"})
   static final class ListAll extends BrokerCommand {
 
@@ -59,7 +63,8 @@ public final class ScheduleCommand {
               .setState(MessageState.MESSAGE_STATE_RECURRING);
       Optional.ofNullable(tenant).ifPresent(request::setTenant);
       Columns table =
-          Columns.ofTexts("KEY", "TENANT", "RULE", "NEXT RUN", "SKIPPED", "UNFINISHED RUN");
+          Columns.ofTexts(
+              "KEY", "TENANT", "RULE", "DECLARED", "NEXT RUN", "SKIPPED", "UNFINISHED RUN");
       session.peek(request).forEach(each -> print(each, _ -> addRow(table, each)));
       if (format() == OutputFormat.TABLE) {
         table.print(out(), "No schedules found.");
@@ -71,8 +76,12 @@ public final class ScheduleCommand {
           TerminalText.of(schedule.getUniqueKey()),
           schedule.getKeyTenant().isEmpty() ? "-" : TerminalText.of(schedule.getKeyTenant()),
           JobTexts.rule(schedule.getRepeat()),
+          schedule.getDeclared() ? "yes" : "no",
           schedule.getPaused() ? "paused" : Instant.ofEpochSecond(schedule.getNextRunMs() / 1_000),
-          schedule.getSkippedInRow(),
+          schedule.getSkippedRuns()
+              + (schedule.getSkippedInRow() > 1
+                  ? " (" + schedule.getSkippedInRow() + " in a row)"
+                  : ""),
           schedule.getRunPlace().isEmpty() ? "-" : JobTexts.idOf(schedule.getRunPlace()));
     }
   }
@@ -107,7 +116,8 @@ public final class ScheduleCommand {
 
   @Command(
       name = "run",
-      description = "Starts an extra run now. It replaces a run that awaits a retry.",
+      description =
+          "Starts an extra run now. If a run is retrying or snoozed, continues that instead.",
       footer = {"", "Example: vez schedule run reports nightly --tenant acme"})
   static final class Run extends OfSchedule {
     @Override
@@ -118,7 +128,7 @@ public final class ScheduleCommand {
 
   @Command(
       name = "pause",
-      description = "Omits all runs until the schedule is resumed, even after a deployment.",
+      description = "Skips all runs until the schedule is resumed, even after a deployment.",
       footer = {"", "Example: vez schedule pause reports nightly --tenant acme"})
   static final class Pause extends OfSchedule {
     @Override
@@ -129,7 +139,7 @@ public final class ScheduleCommand {
 
   @Command(
       name = "resume",
-      description = "Continues with the next planned run.",
+      description = "Continues with the next planned run. Skipped runs are not made up.",
       footer = {"", "Example: vez schedule resume reports nightly --tenant acme"})
   static final class Resume extends OfSchedule {
     @Override

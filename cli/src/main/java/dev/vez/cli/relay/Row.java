@@ -42,13 +42,13 @@ record Row(
     if (builder.getIdempotencyKey().isEmpty()) {
       builder.setIdempotencyKey(idempotencyKey);
     }
-    if (builder.getIdAsKey() && builder.getUniqueKey().isEmpty()) {
+    if (builder.getHandle() && builder.getUniqueKey().isEmpty()) {
       builder.setUniqueKey(builder.getIdempotencyKey());
     }
     if (builder.getDelayMs() > 0) {
       builder.setDelayMs(Math.max(0, builder.getDelayMs() - ageMillis));
     }
-    NewMessage message = builder.clearIdAsKey().build();
+    NewMessage message = builder.build();
 
     int keyBytes = message.getIdempotencyKeyBytes().size();
     require(keyBytes > 0 && keyBytes <= KEY_BYTES_MAX, "idempotency_key: must have 1 to 128 bytes");

@@ -18,6 +18,7 @@ import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.TypeConversionException;
@@ -77,6 +78,7 @@ final class SettingOptions {
   private static String label(Setting setting) {
     return switch (setting.type().kind()) {
       case DURATION -> "DURATION";
+      case DURATIONS -> "DURATION,...";
       case INTEGER, DECIMAL -> isRate(setting) ? "N/s|m|h|d" : "N";
       case BOOLEAN -> "true|false";
       case CHOICE -> String.join("|", setting.type().choices());
@@ -100,7 +102,9 @@ final class SettingOptions {
     SettingType type = setting.type();
     Object value =
         switch (type.kind()) {
-          case DURATION -> new DurationConverter().convert(text).toMillis();
+          case DURATION -> millis(text);
+          case DURATIONS ->
+              Stream.of(text.split(",", -1)).map(each -> millis(each.strip())).toList();
           case INTEGER -> text.matches("[0-9]{1,18}") ? Long.valueOf(text) : null;
           case DECIMAL -> decimal(setting, text);
           case BOOLEAN -> text.matches("true|false") ? Boolean.valueOf(text) : null;
@@ -119,10 +123,22 @@ final class SettingOptions {
     return value;
   }
 
+  private static Long millis(String duration) {
+    return new DurationConverter().convert(duration).toMillis();
+  }
+
+  private static String duration(Object millis) {
+    return DurationConverter.text(Duration.ofMillis((Long) millis));
+  }
+
   private static String expected(Setting setting) {
     SettingType type = setting.type();
     if (type.kind() == SettingType.Kind.DURATION) {
       return "a duration from " + text(setting, type.min()) + " to " + text(setting, type.max());
+    }
+    if (type.kind() == SettingType.Kind.DURATIONS) {
+      return "up to %d durations of at most %s, such as 1s,10s,1m"
+          .formatted(SettingType.DURATIONS_MAX, duration(type.max()));
     }
     if (setting.isMap()) {
       return "KEY=TEXT,... with " + type.expected();
@@ -180,7 +196,9 @@ final class SettingOptions {
       return "-";
     }
     return switch (setting.type().kind()) {
-      case DURATION -> DurationConverter.text(Duration.ofMillis((Long) value));
+      case DURATION -> duration(value);
+      case DURATIONS ->
+          ((List<?>) value).stream().map(SettingOptions::duration).collect(Collectors.joining(","));
       case DECIMAL -> setting.type().format(value) + (isRate(setting) ? "/s" : "");
       case LIST ->
           TerminalText.of(

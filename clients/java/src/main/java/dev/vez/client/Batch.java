@@ -6,7 +6,7 @@ import java.time.Duration;
 @FunctionalInterface
 public interface Batch {
 
-  /** The default time after which the follow-up of an unfinished batch becomes a dead letter. */
+  /** The default for how long an open batch may get no new member. */
   Duration TIMEOUT = Duration.ofDays(7);
 
   /**

@@ -6,6 +6,8 @@ public enum CancelResult {
   CANCELLED,
   /** A worker has the message. The job gets the stop signal, and is not retried. */
   RUNNING,
-  /** The tenant has no message with this unique key. */
-  NOT_FOUND
+  /** There is no such job, or it has ended. */
+  NOT_FOUND,
+  /** The job is a dead letter. Only reported for a message with {@link Message#keep}. */
+  DEAD
 }

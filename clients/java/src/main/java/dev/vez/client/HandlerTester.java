@@ -111,14 +111,18 @@ public final class HandlerTester implements Publisher {
   /** Throws if the broker would reject an ack because its messages conflict with each other. */
   private static void checkConflicts(List<JobOutput.Added> messages) {
     record Key(String queue, String uniqueKey) {}
-    record Kind(boolean isSchedule, boolean isBatch) {}
+    record Kind(boolean isSchedule, boolean isBatch, String type) {}
     Map<Key, Kind> kinds = new HashMap<>();
     Set<Key> skipped = new HashSet<>();
     for (JobOutput.Added each : messages) {
       NewMessage sent = each.encoded();
       Key key = new Key(each.message().queue(), sent.getUniqueKey());
       Key batch = new Key(sent.getBatch().getQueue(), sent.getBatch().getUniqueKey());
-      Kind kind = new Kind(sent.hasRepeat(), sent.getBatchTimeoutMs() > 0);
+      Kind kind =
+          new Kind(
+              sent.hasRepeat(),
+              sent.getBatchTimeoutMs() > 0,
+              sent.hasRepeat() ? "" : sent.getType());
       Kind held =
           key.uniqueKey().isEmpty() || skipped.contains(batch) ? null : kinds.put(key, kind);
       if (held == null) {
@@ -155,7 +159,7 @@ public final class HandlerTester implements Publisher {
     var delivery =
         dev.vez.protos.vez.v1.Delivery.newBuilder()
             .setMessage(message)
-            .setUniqueKey(sent.getIdAsKey() ? message.getId() : sent.getUniqueKey())
+            .setUniqueKey(sent.getUniqueKey())
             .setKeepsResult(sent.getKeepMs() > 0)
             .setLastAttempt(isLastAttempt);
     if (sent.hasRepeat()) {
@@ -191,10 +195,15 @@ public final class HandlerTester implements Publisher {
   public synchronized CompletionStage<Published> send(Message message) {
     NewMessage.Builder sent = message.checked(codec);
     String id = UUID.randomUUID().toString();
-    String key = sent.getIdAsKey() ? id : sent.getUniqueKey();
     published.computeIfAbsent(message.queue(), any -> new ArrayList<>()).add(message);
     return CompletableFuture.completedStage(
-        new Published(id, Published.Status.CREATED, message.queue(), sent.getTenant(), key));
+        new Published(
+            id,
+            Published.Status.CREATED,
+            message.queue(),
+            sent.getTenant(),
+            sent.getUniqueKey(),
+            Published.getsHandle(sent)));
   }
 
   @Override

@@ -314,6 +314,11 @@ public final class Job {
     if (millis > 0 && timeoutFits) {
       state.setTimeoutMillis(millis);
     }
+    int[] delays = type.retryDelaysSeconds();
+    if (delays.length > 0) {
+      int index = (int) Math.min(Integer.toUnsignedLong(attempts()), delays.length - 1);
+      state.setBackoffMillis(delays[index] * 1_000L);
+    }
     if (headers().containsKey("vez-attempts")) {
       return true; // A dead letter keeps its attempts.
     }

@@ -6,9 +6,7 @@ import java.time.Instant;
 import java.util.Arrays;
 import java.util.Optional;
 
-/**
- * What the broker knows about a message with a unique key; see {@link VezClient#lookup}. Immutable.
- */
+/** What the broker knows about a job with a handle; see {@link VezClient#lookup}. Immutable. */
 public final class JobStatus {
 
   /** The state of a message. Only one with {@link Message#keep} has an outcome. */
@@ -25,8 +23,6 @@ public final class JobStatus {
     RETRYING,
     /** It is the follow-up of a batch that is open or has unfinished members. */
     WAITING_FOR_BATCH,
-    /** Its batch was cancelled, and holds its key until the last member has ended. */
-    CANCELLING,
     /** It is a schedule. */
     RECURRING,
     /** It was acked. */
@@ -36,7 +32,9 @@ public final class JobStatus {
     /** It was cancelled or purged. */
     CANCELLED,
     /** Its time to live ended before it was delivered. */
-    EXPIRED
+    EXPIRED,
+    /** A newer job with the same key has replaced it. */
+    REPLACED
   }
 
   private final LookupResponse fields;
@@ -62,8 +60,8 @@ public final class JobStatus {
   /** Whether waiting can change the state. */
   boolean isUnfinished() {
     return switch (state()) {
-      case SCHEDULED, PENDING, RUNNING, RETRYING, WAITING_FOR_BATCH, CANCELLING -> true;
-      case UNKNOWN, RECURRING, SUCCEEDED, DEAD, CANCELLED, EXPIRED -> false;
+      case SCHEDULED, PENDING, RUNNING, RETRYING, WAITING_FOR_BATCH -> true;
+      case UNKNOWN, RECURRING, SUCCEEDED, DEAD, CANCELLED, EXPIRED, REPLACED -> false;
     };
   }
 
@@ -82,7 +80,7 @@ public final class JobStatus {
     return fields.getError();
   }
 
-  /** Returns the time until the message is due, its batch times out, or the schedule runs. */
+  /** Returns the time until the message is due, its open batch times out, or the schedule runs. */
   public Duration dueIn() {
     return Duration.ofMillis(fields.getDueInMs());
   }
@@ -135,6 +133,11 @@ public final class JobStatus {
     return Duration.ofMillis(fields.getRepeat().getJitterMs());
   }
 
+  /** Returns the {@linkplain Message#catchUp catch-up window} of a schedule; zero for none. */
+  public Duration catchUp() {
+    return Duration.ofMillis(fields.getRepeat().getCatchUpMs());
+  }
+
   /** Returns the planned time of a schedule's next run. */
   public Optional<Instant> nextRun() {
     return Optional.of(fields.getNextRunMs()).filter(ms -> ms > 0).map(Instant::ofEpochMilli);
@@ -145,7 +148,7 @@ public final class JobStatus {
     return Optional.of(fields.getLastRunMs()).filter(ms -> ms > 0).map(Instant::ofEpochMilli);
   }
 
-  /** Returns how many runs of a schedule were skipped because the previous run had not ended. */
+  /** Returns how many planned times got no run, because of a long run, an outage or a pause. */
   public long skippedRuns() {
     return fields.getSkippedRuns();
   }

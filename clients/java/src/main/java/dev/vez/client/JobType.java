@@ -34,6 +34,9 @@ public @interface JobType {
   /** Lowers the queue's {@link Settings#timeout}; 0 for the queue's value. */
   int timeoutSeconds() default 0;
 
+  /** Replaces the queue's {@link Settings#retryDelays}; empty for the queue's value. */
+  int[] retryDelaysSeconds() default {};
+
   /** The default for {@link Message#handle}. */
   boolean handle() default false;
 

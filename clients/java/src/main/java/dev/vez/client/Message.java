@@ -44,19 +44,13 @@ public final class Message {
   private final @Nullable Object json;
 
   private final @Nullable Instant deliverAt;
-  private final boolean handle;
 
   private Message(
-      String queue,
-      NewMessage fields,
-      @Nullable Object json,
-      @Nullable Instant deliverAt,
-      boolean handle) {
+      String queue, NewMessage fields, @Nullable Object json, @Nullable Instant deliverAt) {
     this.queue = queue;
     this.fields = fields;
     this.json = json;
     this.deliverAt = deliverAt;
-    this.handle = handle;
   }
 
   /**
@@ -94,7 +88,7 @@ public final class Message {
       throw new IllegalArgumentException(
           "payload must be data, not a lambda. Put the code in the worker's handler");
     } else {
-      Message message = new Message(queue, fields.build(), payload, null, false);
+      Message message = new Message(queue, fields.build(), payload, null);
       return message.jobType() == null
           ? message
           : message.typed(Payloads.jobType(payload.getClass()));
@@ -119,7 +113,7 @@ public final class Message {
 
   /** Chooses another queue. */
   public Message queue(String name) {
-    return new Message(Arguments.text("queue", name), fields, json, deliverAt, handle);
+    return new Message(Arguments.text("queue", name), fields, json, deliverAt);
   }
 
   /** Sets the {@linkplain JobType#name job type}, for a payload without an annotated class. */
@@ -170,7 +164,7 @@ public final class Message {
   public Message delay(Duration delay) {
     boolean isOverdue = Objects.requireNonNull(delay, "delay").isNegative();
     long delayMs = isOverdue ? 0 : millis("delay", delay);
-    return new Message(queue, fields.toBuilder().setDelayMs(delayMs).build(), json, null, handle);
+    return new Message(queue, fields.toBuilder().setDelayMs(delayMs).build(), json, null);
   }
 
   /**
@@ -181,7 +175,7 @@ public final class Message {
     if (Objects.requireNonNull(time, "at").isAfter(Instant.now().plus(TEN_YEARS))) {
       throw new IllegalArgumentException("at must be within ten years, but is " + time);
     }
-    return new Message(queue, fields.toBuilder().clearDelayMs().build(), json, time, handle);
+    return new Message(queue, fields.toBuilder().clearDelayMs().build(), json, time);
   }
 
   /**
@@ -208,12 +202,11 @@ public final class Message {
   }
 
   /**
-   * Says whether a message without a unique key gets its ID as the key, so that it can be looked up
-   * and cancelled. Keys cost throughput, so the default is false. A message with an idempotency key
-   * needs a {@link #uniqueKey} instead.
+   * Says whether the message can be looked up and cancelled by its ID. That costs throughput, so
+   * the default is false. {@link #keep} and {@link #uniqueKey} imply true.
    */
   public Message handle(boolean isWanted) {
-    return new Message(queue, fields, json, deliverAt, isWanted);
+    return with(fields.toBuilder().setHandle(isWanted));
   }
 
   /**
@@ -274,6 +267,17 @@ public final class Message {
   }
 
   /**
+   * Lets a schedule make up for the runs that it has missed within this time, in order and one at a
+   * time. Up to ten years. With zero, the default, an outage leaves one run.
+   */
+  public Message catchUp(Duration window) {
+    long millis = millis("catchUp", window);
+    return millis == 0 && !fields.hasRepeat()
+        ? this
+        : with(fields.toBuilder().setRepeat(fields.getRepeat().toBuilder().setCatchUpMs(millis)));
+  }
+
+  /**
    * Validates the message, and returns its row for the outbox, with the current trace. {@link
    * VezClient#outboxRow} also applies a client's codec and headers.
    *
@@ -294,6 +298,7 @@ public final class Message {
 
   private Message schedule(Repeat.Builder repeat) {
     repeat.setJitterMs(fields.getRepeat().getJitterMs());
+    repeat.setCatchUpMs(fields.getRepeat().getCatchUpMs());
     return with(
         fields.toBuilder().setRepeat(repeat).setKeepMs(hasDefaultKeep() ? 0 : fields.getKeepMs()));
   }
@@ -313,7 +318,7 @@ public final class Message {
   }
 
   private Message with(NewMessage.Builder changed) {
-    return new Message(queue, changed.build(), json, deliverAt, handle);
+    return new Message(queue, changed.build(), json, deliverAt);
   }
 
   private static long millis(String name, Duration duration) {
@@ -323,10 +328,8 @@ public final class Message {
 
   /** Returns the message as it is sent, except for the delay until {@link #deliveryTime}. */
   NewMessage encode(JsonCodec codec) {
-    checkJitter();
-    boolean needsKey =
-        fields.getUniqueKey().isEmpty() && (fields.getKeepMs() > 0 || fields.hasRepeat() || handle);
-    if (json == null && !needsKey) {
+    checkSchedule();
+    if (json == null) {
       return fields;
     }
     NewMessage.Builder encoded = fields.toBuilder();
@@ -337,32 +340,18 @@ public final class Message {
         && fields.getBatchTimeoutMs() == 0) {
       encoded.setTtlMs(millis("ttlSeconds", Duration.ofSeconds(type.ttlSeconds())));
     }
-    if (needsKey) {
-      if (hasDefaultKeep() && !fields.getIdempotencyKey().isEmpty()) {
-        throw new IllegalArgumentException(
-            "Job type %s sets keep, so idempotencyKey requires a uniqueKey. Add one, or call keep(Duration.ZERO)"
-                .formatted(fields.getType()));
-      }
-      if (fields.hasRepeat() || !fields.getIdempotencyKey().isEmpty()) {
-        throw new IllegalArgumentException(
-            "uniqueKey is required for a schedule, and for idempotencyKey with keep or handle");
-      }
-      encoded.setIdAsKey(true);
+    if (fields.getHeadersMap().keySet().stream().noneMatch("content-type"::equalsIgnoreCase)) {
+      encoded.putHeaders("content-type", "application/json");
     }
-    if (json != null) {
-      if (fields.getHeadersMap().keySet().stream().noneMatch("content-type"::equalsIgnoreCase)) {
-        encoded.putHeaders("content-type", "application/json");
-      }
-      encoded.setPayload(Payloads.encode("payload", json, codec));
-      if (type != null) {
-        Payloads.checkRoundTrip(json, encoded.getPayload(), codec);
-      }
+    encoded.setPayload(Payloads.encode("payload", json, codec));
+    if (type != null) {
+      Payloads.checkRoundTrip(json, encoded.getPayload(), codec);
     }
     return encoded.build();
   }
 
   static Message encoded(String queue, NewMessage fields) {
-    return new Message(queue, fields, null, null, false);
+    return new Message(queue, fields, null, null);
   }
 
   /**
@@ -378,9 +367,7 @@ public final class Message {
       return messages; // The broker checks it.
     }
     return List.copyOf(messages).stream()
-        .map(
-            each ->
-                new Message(each.queue, each.checked(codec).build(), null, each.deliverAt, false))
+        .map(each -> new Message(each.queue, each.checked(codec).build(), null, each.deliverAt))
         .toList();
   }
 
@@ -396,14 +383,20 @@ public final class Message {
     return encoded.toBuilder();
   }
 
-  private void checkJitter() {
+  private void checkSchedule() {
     Repeat repeat = fields.getRepeat();
-    if (repeat.getJitterMs() > repeat.getEveryMs() && repeat.getCron().isEmpty()) {
+    if (!fields.hasRepeat()) {
+      return;
+    }
+    if (repeat.getCron().isEmpty() && repeat.getEveryMs() == 0) {
       throw new IllegalArgumentException(
-          repeat.getEveryMs() == 0
-              ? "jitter is only for a schedule. Add cron or every"
-              : "jitter must be at most the interval, but is "
-                  + Duration.ofMillis(repeat.getJitterMs()));
+          (repeat.getCatchUpMs() > 0 ? "catchUp" : "jitter")
+              + " is only for a schedule. Add cron or every");
+    } else if (repeat.getCron().isEmpty() && repeat.getJitterMs() > repeat.getEveryMs()) {
+      throw new IllegalArgumentException(
+          "jitter must be at most the interval, but is " + Duration.ofMillis(repeat.getJitterMs()));
+    } else if (fields.getUniqueKey().isEmpty()) {
+      throw new IllegalArgumentException("uniqueKey is required for a schedule");
     }
   }
 
@@ -492,24 +485,22 @@ public final class Message {
         && queue.equals(that.queue)
         && fields.equals(that.fields)
         && Objects.equals(json, that.json)
-        && Objects.equals(deliverAt, that.deliverAt)
-        && handle == that.handle;
+        && Objects.equals(deliverAt, that.deliverAt);
   }
 
   @Override
   public int hashCode() {
-    return Objects.hash(queue, fields, json, deliverAt, handle);
+    return Objects.hash(queue, fields, json, deliverAt);
   }
 
   /** Describes all fields, including the payload. */
   @Override
   public String toString() {
-    return "Message[%s: %s%s%s%s]"
+    return "Message[%s: %s%s%s]"
         .formatted(
             queue,
             json == null ? "" : json + " ",
             deliverAt == null ? "" : "at " + deliverAt + " ",
-            handle ? "with handle " : "",
             fields.toString().strip().replaceAll("\\s*\n\\s*", " "));
   }
 }

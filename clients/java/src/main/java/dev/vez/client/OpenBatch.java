@@ -73,7 +73,8 @@ final class OpenBatch implements Batch {
               Published.Status.CREATED,
               opened.queue(),
               opened.tenant(),
-              opened.uniqueKey());
+              opened.uniqueKey(),
+              opened.hasHandle());
     }
     OpenBatch batch = new OpenBatch(producer, calls, options, opened);
     try {

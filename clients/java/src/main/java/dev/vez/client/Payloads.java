@@ -10,6 +10,7 @@ import java.lang.reflect.AnnotatedElement;
 import java.lang.reflect.AnnotatedParameterizedType;
 import java.lang.reflect.AnnotatedType;
 import java.lang.reflect.RecordComponent;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.Map;
@@ -17,6 +18,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /** Encodes, decodes and validates payloads and other JSON values. */
@@ -35,6 +37,11 @@ final class Payloads {
     Arguments.typeName(type.name());
     Arguments.count("maxAttempts", type.maxAttempts());
     Arguments.count("timeoutSeconds", type.timeoutSeconds());
+    if (type.retryDelaysSeconds().length > 0) {
+      Arguments.retryDelays(
+          "retryDelaysSeconds",
+          IntStream.of(type.retryDelaysSeconds()).mapToObj(Duration::ofSeconds).toList());
+    }
     return type;
   }
 

@@ -17,13 +17,22 @@ public record PreparedMessage(Message message, Published handle) {
     String queue = message.queue();
     Instant deliverAt = message.deliveryTime();
     NewMessage.Builder encoded = message.checked(codec);
-    if (encoded.getIdAsKey()) { // The handle cannot wait for the ID.
-      encoded.clearIdAsKey().setUniqueKey(UUID.randomUUID().toString());
+    boolean hasHandle = Published.getsHandle(encoded);
+    if (hasHandle && encoded.getUniqueKey().isEmpty()) { // The handle cannot wait for the ID.
+      byte[] request = encoded.getIdempotencyKeyBytes().toByteArray();
+      // A duplicate gets the same key, so that its handle finds the original.
+      UUID key = request.length == 0 ? UUID.randomUUID() : UUID.nameUUIDFromBytes(request);
+      encoded.setUniqueKey(key.toString());
     }
     Message ready = Message.encoded(queue, encoded.build());
     return new PreparedMessage(
         deliverAt == null ? ready : ready.at(deliverAt),
         new Published(
-            "", Published.Status.PENDING, queue, encoded.getTenant(), encoded.getUniqueKey()));
+            "",
+            Published.Status.PENDING,
+            queue,
+            encoded.getTenant(),
+            encoded.getUniqueKey(),
+            hasHandle));
   }
 }

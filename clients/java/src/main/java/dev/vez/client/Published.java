@@ -1,5 +1,6 @@
 package dev.vez.client;
 
+import dev.vez.protos.vez.v1.NewMessageOrBuilder;
 import dev.vez.protos.vez.v1.PublishResult;
 import java.util.List;
 import java.util.concurrent.CompletionException;
@@ -7,15 +8,18 @@ import java.util.concurrent.CompletionStage;
 
 /**
  * The result of publishing a message, and its handle for {@link VezClient#lookup(Published)} and
- * {@link VezClient#cancel(Published)}. For another process, store its queue, tenant and unique key.
+ * {@link VezClient#cancel(Published)}. It means one job, and never a newer job with the same key.
+ * For another process, store its queue, tenant and ID, and see {@link VezClient#lookupById}.
  *
  * @param id the ID of the message, a UUID
  * @param status what the publish did
  * @param queue the queue of the message
  * @param tenant the tenant with which the message was published; empty for none
- * @param uniqueKey empty if the message has none; see {@link Message#handle}
+ * @param uniqueKey empty if the message has none
+ * @param hasHandle whether the job can be looked up and cancelled; see {@link Message#handle}
  */
-public record Published(String id, Status status, String queue, String tenant, String uniqueKey) {
+public record Published(
+    String id, Status status, String queue, String tenant, String uniqueKey, boolean hasHandle) {
 
   /** What a publish did. */
   public enum Status {
@@ -41,21 +45,26 @@ public record Published(String id, Status status, String queue, String tenant, S
           case PUBLISH_STATUS_UNSPECIFIED, UNRECOGNIZED ->
               throw VezException.invalidResponse("unknown result");
         };
-    return new Published(result.getMessageId(), status, queue, tenant, result.getUniqueKey());
+    return new Published(
+        result.getMessageId(), status, queue, tenant, result.getUniqueKey(), result.getHasHandle());
   }
 
   boolean isPending() {
     return status == Status.PENDING;
   }
 
-  String requiredKey() {
-    if (uniqueKey.isEmpty()) {
+  /** Whether the broker can find a message with these fields by its ID. */
+  static boolean getsHandle(NewMessageOrBuilder message) {
+    return message.getHandle() || message.getKeepMs() > 0 || !message.getUniqueKey().isEmpty();
+  }
+
+  /** Returns false if only its key can find the job, and throws if nothing can. */
+  boolean isFoundById() {
+    if (!hasHandle) {
       throw new IllegalArgumentException(
-          "Cannot look up or cancel message "
-              + id
-              + " because it has no unique key. Publish it with handle(true) or, if it has an idempotency key, with uniqueKey");
+          "Cannot look up or cancel a message without a handle. Publish it with handle(true)");
     }
-    return uniqueKey;
+    return !id.isEmpty();
   }
 
   /** Waits for the answers in order, and throws the first failure. */

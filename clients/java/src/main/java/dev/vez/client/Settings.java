@@ -2,6 +2,8 @@ package dev.vez.client;
 
 import dev.vez.client.internal.Arguments;
 import java.time.Duration;
+import java.util.Arrays;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
@@ -103,9 +105,13 @@ public final class Settings {
     return new Settings(copy().setMaxAttempts(Arguments.count("maxAttempts", attempts)));
   }
 
-  /** Queue: the longest backoff before a retry; 10 minutes by default, zero to retry at once. */
-  public Settings maxRetryDelay(Duration delay) {
-    return new Settings(copy().setMaxRetryDelayMs(millis("maxRetryDelay", delay)));
+  /**
+   * Queue: the delays before the first retry, the second, and so on; the last one repeats. 1 to 16
+   * delays of up to 7 days, by default 1 s, 10 s, 1 min, 5 min and 10 min. The broker adds jitter.
+   */
+  public Settings retryDelays(Duration... delays) {
+    List<Long> millis = Arguments.retryDelays("retryDelays", Arrays.asList(delays));
+    return new Settings(copy().clearRetryDelaysMs().addAllRetryDelaysMs(millis));
   }
 
   /** Queue: the delay of messages that set none; zero by default. */

@@ -71,6 +71,7 @@ public final class VezClient implements Publisher, AutoCloseable {
 
   private final ManagedChannel channel;
   private final RetryingCalls calls;
+  private final HeldSchedules heldSchedules;
   private final Worker worker;
   private final ClientOptions options;
   private final PublishWarnings warnings = new PublishWarnings();
@@ -95,6 +96,7 @@ public final class VezClient implements Publisher, AutoCloseable {
   VezClient(ManagedChannel channel, ClientOptions options, Supplier<Now> clock, String heartbeat) {
     this.channel = channel;
     this.calls = new RetryingCalls(channel, options.timeout(), VezException::from);
+    this.heldSchedules = new HeldSchedules(channel, calls);
     this.options = options;
     this.worker = new Worker(channel, options.workerName(), clock, heartbeat);
     try {
@@ -208,6 +210,10 @@ public final class VezClient implements Publisher, AutoCloseable {
     return calls;
   }
 
+  HeldSchedules heldSchedules() {
+    return heldSchedules;
+  }
+
   // Settings
 
   /** Creates a queue and its dead-letter queue if they are missing. Changes no settings. */
@@ -248,10 +254,27 @@ public final class VezClient implements Publisher, AutoCloseable {
   /**
    * Declares the schedules of an existing queue as a set: up to 1,000 messages with {@link
    * Message#cron} or {@link Message#every}. Schedules of the previous declaration end unless they
-   * are in this one. Those from {@link #publish} are not affected. Requires admin permission for
-   * the queue.
+   * are in this one. Those from {@link #publish} are not affected, and neither {@code publish} nor
+   * {@code cancel} can change declared ones. Requires admin permission for the queue.
+   *
+   * <p>The client holds the declaration until it is closed or declares the queue again. The newest
+   * declaration that a live process holds applies, so an old release that restarts only logs a
+   * warning.
    */
   public void declareSchedules(String queue, List<Message> schedules) {
+    heldSchedules.declare(scheduleDeclaration(queue, schedules).build());
+  }
+
+  /**
+   * Like {@link #declareSchedules}, for deployment scripts: the declaration applies in any case,
+   * and is not held.
+   */
+  public void forceSchedules(String queue, List<Message> schedules) {
+    heldSchedules.declare(scheduleDeclaration(queue, schedules).setForce(true).build());
+  }
+
+  private DeclareSchedulesRequest.Builder scheduleDeclaration(
+      String queue, List<Message> schedules) {
     Arguments.text("queue", queue);
     DeclareSchedulesRequest.Builder request = DeclareSchedulesRequest.newBuilder().setQueue(queue);
     for (int i = 0; i < schedules.size(); i++) {
@@ -262,7 +285,7 @@ public final class VezClient implements Publisher, AutoCloseable {
       }
       request.addSchedules(encoded);
     }
-    var unused = calls.idempotent(VezAdminGrpc.getDeclareSchedulesMethod(), request.build());
+    return request;
   }
 
   private static Target.Builder target(String queue) {
@@ -377,8 +400,8 @@ public final class VezClient implements Publisher, AutoCloseable {
    * and the exception is thrown. Members that have not started are dropped. If the follow-up is
    * {@linkplain OnConflict#SKIP skipped}, {@code members} runs, but nothing is sent.
    *
-   * @param timeout after which the follow-up of an unfinished batch becomes a dead letter; a second
-   *     to ten years
+   * @param timeout a second to ten years. If the open batch gets no new member for this time, its
+   *     members are cancelled, and the follow-up becomes a dead letter
    * @throws VezException with the reason {@code BATCH_CLOSED} if the batch has timed out, or was
    *     cancelled or purged, before it was closed
    */
@@ -395,12 +418,23 @@ public final class VezClient implements Publisher, AutoCloseable {
   }
 
   /**
-   * Calls {@link #lookup(String, String, String, Duration)} for a handle.
+   * Calls {@link #lookupById} for a handle, or uses its key if it has no ID yet.
    *
-   * @throws IllegalArgumentException if the message has no unique key; see {@link Message#handle}
+   * @throws IllegalArgumentException if the message has no {@linkplain Message#handle handle}
    */
   public JobStatus lookup(Published handle, Duration wait) {
-    return lookup(handle.queue(), handle.tenant(), handle.requiredKey(), handle.isPending(), wait);
+    return handle.isFoundById()
+        ? lookupById(handle.queue(), handle.tenant(), handle.id(), wait)
+        : lookup(handle.queue(), handle.tenant(), handle.uniqueKey(), handle.isPending(), wait);
+  }
+
+  /**
+   * Like {@link #lookup(String, String, String, Duration)}, for the one job with this ID. It must
+   * have a {@linkplain Message#handle handle}. With an empty tenant, it may belong to any tenant.
+   */
+  public JobStatus lookupById(String queue, String tenant, String id, Duration wait) {
+    var request = LookupRequest.newBuilder().setMessageId(Arguments.text("id", id));
+    return lookup(queue, tenant, request, /* isPending= */ false, wait);
   }
 
   /** Like {@link #lookup(String, String, String, Duration)}, without waiting. */
@@ -419,16 +453,22 @@ public final class VezClient implements Publisher, AutoCloseable {
 
   private JobStatus lookup(
       String queue, String tenant, String uniqueKey, boolean isPending, Duration wait) {
+    var request = LookupRequest.newBuilder().setUniqueKey(Arguments.text("uniqueKey", uniqueKey));
+    return lookup(queue, tenant, request, isPending, wait);
+  }
+
+  private JobStatus lookup(
+      String queue,
+      String tenant,
+      LookupRequest.Builder request,
+      boolean isPending,
+      Duration wait) {
     Arguments.upTo("wait", wait, Duration.ofDays(3_650), "ten years");
-    LookupRequest.Builder request =
-        LookupRequest.newBuilder()
-            .setQueue(Arguments.text("queue", queue))
-            .setTenant(Arguments.text("tenant", tenant))
-            .setUniqueKey(Arguments.text("uniqueKey", uniqueKey));
+    request.setQueue(Arguments.text("queue", queue)).setTenant(Arguments.text("tenant", tenant));
     long left = wait.toNanos();
     long deadline = System.nanoTime() + left;
-    if (left > 0) {
-      pending.await(queue, tenant, uniqueKey, isPending, wait);
+    if (left > 0 && request.getMessageId().isEmpty()) {
+      pending.await(queue, tenant, request.getUniqueKey(), isPending, wait);
       left = Math.max(0, deadline - System.nanoTime());
     }
     while (true) {
@@ -450,12 +490,22 @@ public final class VezClient implements Publisher, AutoCloseable {
   // Cancelling
 
   /**
-   * Calls {@link #cancel(String, String, String)} for a handle.
+   * Calls {@link #cancelById} for a handle, or uses its key if it has no ID yet.
    *
-   * @throws IllegalArgumentException if the message has no unique key; see {@link Message#handle}
+   * @throws IllegalArgumentException if the message has no {@linkplain Message#handle handle}
    */
   public CancelResult cancel(Published handle) {
-    return cancel(handle.queue(), handle.tenant(), handle.requiredKey(), handle.isPending());
+    return handle.isFoundById()
+        ? cancelById(handle.queue(), handle.tenant(), handle.id())
+        : cancel(handle.queue(), handle.tenant(), handle.uniqueKey(), handle.isPending());
+  }
+
+  /**
+   * Like {@link #cancel(String, String, String)}, for the one job with this ID. It must have a
+   * {@linkplain Message#handle handle}. With an empty tenant, it may belong to any tenant.
+   */
+  public CancelResult cancelById(String queue, String tenant, String id) {
+    return cancel(cancellation(queue, tenant).addMessageIds(Arguments.text("id", id)).build());
   }
 
   /** Like {@link #cancel(String, String, String)}, for a message without a tenant. */
@@ -464,10 +514,10 @@ public final class VezClient implements Publisher, AutoCloseable {
   }
 
   /**
-   * Cancels the message that was published with this tenant and {@linkplain Message#uniqueKey
-   * unique key}. It is never delivered again. Cancelling a waiting follow-up cancels its batch.
-   * Requires permission to produce. If an answer is lost, the client repeats the call, so {@code
-   * NOT_FOUND} does not prove that the job has run.
+   * Cancels all jobs that were published with this tenant and {@linkplain Message#uniqueKey unique
+   * key}. None of them starts again. Cancelling a waiting follow-up cancels its batch. Requires
+   * permission to produce. If an answer is lost, the client repeats the call, so {@code NOT_FOUND}
+   * does not prove that the job has run.
    */
   public CancelResult cancel(String queue, String tenant, String uniqueKey) {
     return cancel(queue, tenant, uniqueKey, /* isPending= */ false);
@@ -475,12 +525,12 @@ public final class VezClient implements Publisher, AutoCloseable {
 
   private CancelResult cancel(String queue, String tenant, String uniqueKey, boolean isPending) {
     CancelRequest request =
-        CancelRequest.newBuilder()
-            .setQueue(Arguments.text("queue", queue))
-            .setTenant(Arguments.text("tenant", tenant))
-            .addUniqueKeys(Arguments.text("uniqueKey", uniqueKey))
-            .build();
+        cancellation(queue, tenant).addUniqueKeys(Arguments.text("uniqueKey", uniqueKey)).build();
     pending.await(queue, tenant, uniqueKey, isPending, options.timeout());
+    return cancel(request);
+  }
+
+  private CancelResult cancel(CancelRequest request) {
     var results = calls.idempotent(VezServiceGrpc.getCancelMethod(), request).getResultsList();
     if (results.isEmpty()) {
       throw VezException.invalidResponse("no result");
@@ -489,9 +539,16 @@ public final class VezClient implements Publisher, AutoCloseable {
       case CANCEL_RESULT_CANCELLED -> CancelResult.CANCELLED;
       case CANCEL_RESULT_RUNNING -> CancelResult.RUNNING;
       case CANCEL_RESULT_NOT_FOUND -> CancelResult.NOT_FOUND;
+      case CANCEL_RESULT_DEAD -> CancelResult.DEAD;
       case CANCEL_RESULT_UNSPECIFIED, UNRECOGNIZED ->
           throw VezException.invalidResponse("unknown result");
     };
+  }
+
+  private static CancelRequest.Builder cancellation(String queue, String tenant) {
+    return CancelRequest.newBuilder()
+        .setQueue(Arguments.text("queue", queue))
+        .setTenant(Arguments.text("tenant", tenant));
   }
 
   /**
@@ -609,6 +666,7 @@ public final class VezClient implements Publisher, AutoCloseable {
       Threads.daemon(this::close, "vez-close").start(); // This handler must return first.
       return;
     }
+    heldSchedules.close();
     worker.closeSubscribers();
     producers.forEach(Producer::close);
     isClosed = true;

@@ -77,16 +77,17 @@ final class HandlerTesterTest {
   void shouldGiveAHandleOnlyToMessagesThatAsk() {
     Message plain = Message.of("q", "x");
 
-    assertThat(tester.publish(plain.handle(true)))
-        .matches(each -> each.uniqueKey().equals(each.id()));
-    assertThat(tester.publish(plain).uniqueKey()).isEmpty();
-    assertThat(
-            tester.publishAll(List.of(plain, plain.handle(true), plain.keep(Duration.ofHours(1)))))
-        .map(each -> each.uniqueKey().equals(each.id()))
-        .containsExactly(false, true, true);
-    assertThatThrownBy(tester.publish(plain)::requiredKey).hasMessageContaining("handle(true)");
-    assertThatThrownBy(() -> tester.publish(plain.idempotencyKey("k").handle(true)))
-        .hasMessageContaining("uniqueKey is required");
+    List<Published> all =
+        tester.publishAll(
+            List.of(
+                plain,
+                plain.handle(true).idempotencyKey("k"),
+                plain.keep(Duration.ofHours(1)),
+                plain.uniqueKey("k")));
+
+    assertThat(all).map(Published::hasHandle).containsExactly(false, true, true, true);
+    assertThat(all).map(Published::uniqueKey).containsExactly("", "", "", "k");
+    assertThatThrownBy(all.get(0)::isFoundById).hasMessageContaining("handle(true)");
   }
 
   @Test

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
+import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -82,10 +83,21 @@ final class JobTypeTest {
   }
 
   @Test
-  void shouldSayThatKeepComesFromTheType() {
-    assertThatThrownBy(() -> MAIL.idempotencyKey("k").encode(MAILS))
-        .hasMessageContaining("type mail sets keep");
-    assertThat(MAIL.idempotencyKey("k").keep(Duration.ZERO).encode(MAILS).getIdAsKey()).isFalse();
+  void shouldGiveAPreparedDuplicateTheKeyOfItsOriginal() {
+    Function<String, String> keyOf =
+        request -> PreparedMessage.of(MAIL.idempotencyKey(request), MAILS).handle().uniqueKey();
+
+    assertThat(keyOf.apply("a")).isEqualTo(keyOf.apply("a")).isNotEqualTo(keyOf.apply("b"));
+    assertThat(keyOf.apply("")).isNotEqualTo(keyOf.apply(""));
+  }
+
+  @Test
+  void shouldRejectInvalidRetryDelays() {
+    @JobType(name = "t", queue = "q", retryDelaysSeconds = 3_600_000)
+    record Slow() {}
+
+    assertThatThrownBy(() -> Message.of(new Slow())).hasMessageContaining("retryDelaysSeconds");
+    assertThatThrownBy(() -> Settings.of().retryDelays()).hasMessageContaining("1 to 16 delays");
   }
 
   @Test
@@ -96,6 +108,7 @@ final class JobTypeTest {
 
     assertThat(chain(keyed, keyed).verdict()).isInstanceOf(Permanent.class);
     assertThat(chain(schedule, skip).verdict()).isInstanceOf(Permanent.class);
+    assertThat(chain(keyed, skip.type("other")).verdict()).isInstanceOf(Permanent.class);
     assertThat(chain(keyed, skip, keyed.queue("other")).failure()).isNull();
     assertThat(chain(schedule, schedule).failure()).isNull();
   }

@@ -69,7 +69,7 @@ final class PublisherPropertyTest {
       for (int i = 0; i < 20; i++) {
         sent.add(idOrReason(client.send(message("" + i, random)).toCompletableFuture()));
         if (random.nextInt(3) == 0) {
-          var unused = sent.get(i).join();
+          var _ = sent.get(i).join();
         }
       }
     }
@@ -138,7 +138,7 @@ final class PublisherPropertyTest {
         room.put(tenant, Math.min(8, room.getOrDefault(tenant, 0) + random.nextInt(8)));
       }
       if (!delayed.isEmpty() && random.nextInt(3) == 0) {
-        var unused = execute(delayed.remove());
+        var _ = execute(delayed.remove());
       }
       return loses(request)
           ? failed(request, failure(Status.Code.UNAVAILABLE, UNKNOWN))
@@ -152,7 +152,7 @@ final class PublisherPropertyTest {
       }
       faultsLeft--;
       if (random.nextInt(3) == 0) {
-        var unused = execute(request);
+        var _ = execute(request);
       } else if (random.nextBoolean()) {
         delayed.add(request);
       }

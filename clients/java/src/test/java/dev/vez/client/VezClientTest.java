@@ -12,6 +12,8 @@ import com.google.rpc.RetryInfo;
 import dev.vez.protos.vez.v1.CancelAllRequest;
 import dev.vez.protos.vez.v1.CancelAllResponse;
 import dev.vez.protos.vez.v1.DeclareRequest;
+import dev.vez.protos.vez.v1.DeclareSchedulesRequest;
+import dev.vez.protos.vez.v1.DeclareSchedulesResponse;
 import dev.vez.protos.vez.v1.SettingsView;
 import dev.vez.protos.vez.v1.StopJobRequest;
 import dev.vez.protos.vez.v1.StopJobResponse;
@@ -32,9 +34,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Queue;
 import java.util.UUID;
+import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.LinkedBlockingQueue;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -53,6 +57,11 @@ final class VezClientTest {
   private final Queue<StatusRuntimeException> failures = new ConcurrentLinkedQueue<>();
 
   private final List<DeclareRequest> declared = new CopyOnWriteArrayList<>();
+  private final BlockingQueue<DeclareSchedulesRequest> schedules = new LinkedBlockingQueue<>();
+
+  /** The answers to the next declarations of schedules. */
+  private final Queue<String> renewals = new ConcurrentLinkedQueue<>();
+
   private final LoggedWarnings warnings = new LoggedWarnings();
   private final String name = UUID.randomUUID().toString();
   private final Server server;
@@ -117,6 +126,49 @@ final class VezClientTest {
         .containsExactly(false, false, true);
   }
 
+  @Test
+  void shouldRenewItsDeclarationOfSchedulesAndLogEachStreakOnce() throws InterruptedException {
+    client.heldSchedules().intervalMillis = 1;
+    renewals.addAll(
+        List.of("newer", "newer", "down", "down", "newer", "ok", "down", "newer", "ok"));
+    Message hourly =
+        Message.of("q", "x").uniqueKey("k").catchUp(Duration.ofDays(1)).every(Duration.ofHours(1));
+
+    client.declareSchedules("q", List.of(hourly));
+
+    for (int i = 0; i < 9; i++) {
+      assertThat(schedules.take().getSchedules(0).getRepeat().getCatchUpMs()).isEqualTo(86_400_000);
+    }
+    assertThat(warnings.containing("Queue q:"))
+        .map(line -> line.contains("cannot renew"))
+        .containsExactly(false, true, true, false);
+  }
+
+  @Test
+  void shouldHoldNoSchedulesAfterForcingThemOrClosing() throws InterruptedException {
+    client.declareSchedules("q", List.of());
+    client.forceSchedules("q", List.of());
+    for (Thread each : renewers()) {
+      each.join();
+    }
+
+    client.declareSchedules("q", List.of());
+    Thread second = renewers().getFirst();
+    client.close();
+
+    second.join();
+    assertThat(second.isDaemon()).isTrue();
+    assertThat(schedules)
+        .map(DeclareSchedulesRequest::getForce)
+        .containsExactly(false, true, false);
+  }
+
+  private static List<Thread> renewers() {
+    return Thread.getAllStackTraces().keySet().stream()
+        .filter(each -> each.getName().equals("vez-schedules"))
+        .toList();
+  }
+
   /** Fails if the protocol gets a setting that the client lacks. */
   @Test
   void shouldDeclareEverySetting() {
@@ -128,7 +180,7 @@ final class VezClientTest {
             .timeout(second)
             .visibilityTimeout(second)
             .maxAttempts(1)
-            .maxRetryDelay(second)
+            .retryDelays(second)
             .delay(second)
             .ttl(second)
             .fairBy(Settings.FairBy.TIME)
@@ -286,6 +338,19 @@ final class VezClientTest {
     @Override
     public void stopJob(StopJobRequest request, StreamObserver<StopJobResponse> observer) {
       answer(observer, StopJobResponse.getDefaultInstance());
+    }
+
+    @Override
+    public void declareSchedules(
+        DeclareSchedulesRequest request, StreamObserver<DeclareSchedulesResponse> observer) {
+      String next = renewals.poll();
+      schedules.add(request);
+      if ("down".equals(next)) {
+        observer.onError(Status.UNAVAILABLE.asRuntimeException());
+      } else {
+        boolean isSuperseded = "newer".equals(next);
+        answer(observer, DeclareSchedulesResponse.newBuilder().setSuperseded(isSuperseded).build());
+      }
     }
 
     @Override

@@ -14,8 +14,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The {@link VezSchedules} that the broker has not accepted yet. Listeners do not wait for them,
- * because only workers can end a full backlog or free a key. Used by one thread at a time.
+ * The {@link VezSchedules} that the broker has not accepted yet; the client holds the others.
+ * Listeners do not wait for them, because only workers can end a full backlog or free a key. Used
+ * by one thread at a time.
  */
 final class ScheduleDeclarations {
 

@@ -1,6 +1,7 @@
 package dev.vez.spring;
 
 import java.time.Duration;
+import java.util.List;
 import org.springframework.boot.context.properties.bind.AbstractBindHandler;
 import org.springframework.boot.context.properties.bind.BindContext;
 import org.springframework.boot.context.properties.bind.BindHandler;
@@ -33,12 +34,15 @@ final class StrictNumbers extends AbstractBindHandler {
           property.getValue() instanceof String text
               ? placeholders.resolvePlaceholders(text)
               : property.getValue();
-      if (result instanceof Duration duration
-          && !duration.isZero()
-          && String.valueOf(given).strip().matches("[+-]?[\\d.]+")) {
-        throw new IllegalArgumentException(
-            "%s needs a unit: write %ss for seconds, or %sms for milliseconds"
-                .formatted(name, given, given));
+      if (result instanceof Duration
+          || (result instanceof List<?> all && all.stream().anyMatch(Duration.class::isInstance))) {
+        for (String each : String.valueOf(given).strip().split("\\s*,\\s*", -1)) {
+          if (each.matches("[+-]?[\\d.]+") && !each.matches("[+-]?[0.]+")) {
+            throw new IllegalArgumentException(
+                "%s needs a unit: write %ss for seconds, or %sms for milliseconds"
+                    .formatted(name, each, each));
+          }
+        }
       }
       if ((result instanceof Integer || result instanceof Long)
           && given instanceof Number number

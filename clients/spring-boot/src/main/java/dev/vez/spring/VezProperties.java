@@ -78,7 +78,7 @@ public record VezProperties(
       @Nullable Duration timeout,
       @Nullable Duration visibilityTimeout,
       @Nullable Integer maxAttempts,
-      @Nullable Duration maxRetryDelay,
+      @Nullable List<Duration> retryDelays,
       @Nullable Duration delay,
       @Nullable Duration ttl,
       Settings.@Nullable FairBy fairBy,
@@ -95,7 +95,7 @@ public record VezProperties(
       all = with(all, timeout, Settings::timeout);
       all = with(all, visibilityTimeout, Settings::visibilityTimeout);
       all = with(all, maxAttempts, Settings::maxAttempts);
-      all = with(all, maxRetryDelay, Settings::maxRetryDelay);
+      all = with(all, retryDelays, (each, list) -> each.retryDelays(list.toArray(Duration[]::new)));
       all = with(all, delay, Settings::delay);
       all = with(all, ttl, Settings::ttl);
       all = with(all, fairBy, Settings::fairBy);

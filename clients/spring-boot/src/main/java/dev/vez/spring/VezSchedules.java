@@ -6,8 +6,9 @@ import java.util.Objects;
 
 /**
  * As a bean, the schedules that the application defines for a queue. A process with enabled
- * listeners declares them when it starts, which ends those that are no longer listed. Beans for the
- * same queue are combined.
+ * listeners declares them when it starts, which ends those that are no longer listed, and
+ * {@linkplain dev.vez.client.VezClient#declareSchedules holds the declaration} while it runs. Beans
+ * for the same queue are combined.
  *
  * @param messages each has a unique key, and {@link Message#cron} or {@link Message#every}; empty
  *     to end all declared schedules

@@ -73,7 +73,7 @@ public final class VezTemplate implements Publisher {
 
   private void awaitPublish(
       String queue, String tenant, String uniqueKey, boolean isHandle, Duration timeout) {
-    Published handle = new Published("", Published.Status.PENDING, queue, tenant, uniqueKey);
+    Published handle = new Published("", Published.Status.PENDING, queue, tenant, uniqueKey, true);
     if (outbox != null) {
       outbox.awaitRelay(handle, timeout);
       if (isHandle) {

@@ -180,7 +180,8 @@ final class TypedPayloadTest {
     String json = "{'room_number': 0, 'roomNumber': 0, 'start': '" + start + "'}";
 
     assertThat(List.of(tester, new HandlerTester()))
-        .allSatisfy(each -> assertThat(decode(each, Meeting.class, json).start()).hasToString(start));
+        .allSatisfy(
+            each -> assertThat(decode(each, Meeting.class, json).start()).hasToString(start));
     assertThatThrownBy(() -> decode(tester, Meeting.class, json.replace("room_", "")))
         .hasMessageContaining("field room_number");
     String zoned = json.replace("}", ", 'local': '2026-01-02T03:04:05Z'}");

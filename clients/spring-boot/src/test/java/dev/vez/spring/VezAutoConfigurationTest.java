@@ -77,11 +77,29 @@ final class VezAutoConfigurationTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"vez.timeout=5000", "vez.queues.q.visibility-timeout=${missing:30}"})
+  @ValueSource(
+      strings = {
+        "vez.timeout=5000",
+        "vez.queues.q.visibility-timeout=${missing:30}",
+        "vez.queues.q.retry-delays=1s, 10",
+        "vez.queues.q.retry-delays[0]=10"
+      })
   void shouldRejectADurationWithoutAUnit(String property) {
     runner
         .withPropertyValues(property)
         .run(context -> assertThat(context).getFailure().hasStackTraceContaining("needs a unit"));
+  }
+
+  @Test
+  void shouldBindAListOfRetryDelays() {
+    runner
+        .withPropertyValues("vez.queues.q.retry-delays=0, 10s,1m")
+        .run(
+            context ->
+                assertThat(context.getBean(VezProperties.class).queues().values())
+                    .map(VezProperties.Queue::retryDelays)
+                    .contains(
+                        List.of(Duration.ZERO, Duration.ofSeconds(10), Duration.ofMinutes(1))));
   }
 
   @Test

@@ -265,7 +265,8 @@ final class VezTemplateTest {
     CompletableFuture<Void> relay =
         CompletableFuture.runAsync(
             () -> {
-              broker.published.add(NewMessage.newBuilder().setUniqueKey(handle.uniqueKey()).build());
+              broker.published.add(
+                  NewMessage.newBuilder().setUniqueKey(handle.uniqueKey()).build());
               commit(() -> jdbc.update("DELETE FROM vez_outbox"));
             },
             CompletableFuture.delayedExecutor(100, TimeUnit.MILLISECONDS));
@@ -348,7 +349,8 @@ final class VezTemplateTest {
     assertThat(sent.getPayload().toStringUtf8()).isEqualTo("[1]");
     assertThat(sent.getUniqueKey()).isNotEmpty();
     assertThat(handles)
-        .containsExactly(new Published("", Published.Status.PENDING, "q", "", sent.getUniqueKey()));
+        .containsExactly(
+            new Published("", Published.Status.PENDING, "q", "", sent.getUniqueKey(), true));
   }
 
   @Test

@@ -2,6 +2,7 @@ package dev.vez.domain.codec;
 
 import dev.vez.domain.access.Grant;
 import dev.vez.domain.config.Setting;
+import dev.vez.domain.config.SettingType;
 import dev.vez.domain.config.Settings;
 import dev.vez.domain.config.SettingsChange;
 import dev.vez.domain.config.Target;
@@ -90,6 +91,8 @@ final class CatalogueCodec {
                   int entry = out.begin(4);
                   out.text(1, key).text(2, text).endElement(entry);
                 });
+        case List<?> _ when setting.type().kind() == SettingType.Kind.DURATIONS ->
+            out.messages(4, settings.durations(setting), (millis, to) -> to.number(1, millis));
         default -> settings.list(setting).forEach(entry -> out.element(4, entry));
       }
       out.endElement(start);
@@ -119,6 +122,7 @@ final class CatalogueCodec {
           case CHOICE, QUEUE, SCRIPT -> in.text(4);
           case MAP -> readMap(in);
           case LIST -> in.texts(4);
+          case DURATIONS -> in.messages(4, each -> each.number(1));
         };
     return Settings.of(setting, value);
   }

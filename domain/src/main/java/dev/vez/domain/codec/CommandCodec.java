@@ -51,6 +51,7 @@ import dev.vez.domain.id.QueueId;
 import dev.vez.domain.message.BatchRef;
 import dev.vez.domain.message.Bytes;
 import dev.vez.domain.message.FailedAttempt;
+import dev.vez.domain.message.JobRef;
 import dev.vez.domain.message.LeasedMessage;
 import dev.vez.domain.message.LimitAmount;
 import dev.vez.domain.message.NewMessage;
@@ -238,7 +239,7 @@ public final class CommandCodec {
         out.message(8, c.verdict(), CommandCodec::write).text(9, c.error());
         out.number(10, c.failedAtMillis()).number(11, RecordCodec.numberOf(c.kind()));
         out.message(12, c.report(), CommandCodec::write).text(13, c.stackTrace());
-        out.flag(14, c.isAbandoned()).text(15, c.jobType());
+        out.flag(14, c.isAbandoned()).text(15, c.jobType()).number(16, c.backoffMillis(), -1);
       }
       case ExtendLease c -> {
         start(EXTEND_LEASE, c.queue(), c.message(), out)
@@ -281,10 +282,8 @@ public final class CommandCodec {
           start(START_SWEEP, queue, out).message(4, task, SweepCodec::write);
       case PauseRedrive(var queue, var millis) ->
           start(PAUSE_REDRIVE, queue, out).number(4, millis);
-      case CancelMessages(var queue, var names) -> {
-        start(CANCEL_MESSAGES, queue, out);
-        names.forEach(name -> out.element(4, name));
-      }
+      case CancelMessages(var queue, var jobs) ->
+          start(CANCEL_MESSAGES, queue, out).messages(4, jobs, CommandCodec::write);
       case StopJob(var queue, var message, var isDropped) ->
           start(STOP_JOB, queue, message, out).flag(6, isDropped);
       case ChangeMessage(var queue, var message, var key, var position, var place, var action) -> {
@@ -293,11 +292,7 @@ public final class CommandCodec {
         out.number(10, numberOf(action)).text(LANE, Place.laneOf(place));
       }
       case ChangeBatch(var queue, var key, var followUp, var action) -> {
-        start(CHANGE_BATCH, queue, out).text(4, key);
-        if (followUp != null) {
-          int start = out.begin(5);
-          out.fixed(1, followUp.high()).fixed(2, followUp.low()).endElement(start);
-        }
+        MessageCodec.writeId(5, followUp, start(CHANGE_BATCH, queue, out).text(4, key));
         out.number(6, numberOf(action));
       }
       case ChangeSchedule(var queue, var key, var action) ->
@@ -305,6 +300,7 @@ public final class CommandCodec {
       case DeclareSchedules c -> {
         start(DECLARE_SCHEDULES, c.queue(), out).messages(4, c.schedules(), CommandCodec::write);
         out.number(5, c.tenantBytesMax(), PublishMessages.UNLIMITED);
+        out.fixed(6, c.hash()).number(7, numberOf(c.mode()));
       }
       case PauseDeliveries c -> {
         start(PAUSE_DELIVERIES, c.queue(), out).text(4, c.tenant()).text(5, c.lane());
@@ -381,7 +377,8 @@ public final class CommandCodec {
               in.message(12, CommandCodec::readReport),
               in.text(13),
               in.flag(14),
-              in.text(15));
+              in.text(15),
+              in.number(16, -1));
       case EXTEND_LEASE ->
           new ExtendLease(
               queue(in),
@@ -424,7 +421,11 @@ public final class CommandCodec {
           new CloseBatch(
               Optional.ofNullable(MessageCodec.readBatch(2, in)).orElseThrow(CommandCodec::unknown),
               in.flag(3));
-      case CANCEL_MESSAGES -> new CancelMessages(queue(in), in.texts(4));
+      case CANCEL_MESSAGES ->
+          new CancelMessages(
+              queue(in),
+              in.messages(
+                  4, job -> new JobRef(job.text(1), MessageCodec.readId(2, job), job.text(3))));
       case ERASE_TENANT -> new EraseTenant(in.text(2));
       case STOP_JOB -> new StopJob(queue(in), message(in), in.flag(6));
       case CHANGE_MESSAGE -> readChange(in);
@@ -432,7 +433,7 @@ public final class CommandCodec {
           new ChangeBatch(
               queue(in),
               in.text(4),
-              in.optionalMessage(5, id -> new MessageId(id.fixed(1), id.fixed(2))),
+              MessageCodec.readId(5, in),
               in.constant(6, ChangeBatch.Action.values(), CommandCodec::numberOf));
       case CHANGE_SCHEDULE ->
           new ChangeSchedule(
@@ -443,7 +444,9 @@ public final class CommandCodec {
           new DeclareSchedules(
               queue(in),
               in.messages(4, message -> readMessage(message, payloads)),
-              in.number(5, PublishMessages.UNLIMITED));
+              in.number(5, PublishMessages.UNLIMITED),
+              in.fixed(6),
+              in.constant(7, DeclareSchedules.Mode.values(), CommandCodec::numberOf));
       case PAUSE_DELIVERIES ->
           new PauseDeliveries(
               queue(in),
@@ -529,6 +532,11 @@ public final class CommandCodec {
                 message.position(3, LeaseId::new)));
   }
 
+  private static void write(JobRef job, FieldWriter out) {
+    MessageCodec.writeId(2, job.id(), out.text(1, job.uniqueKey()));
+    out.text(3, job.owner());
+  }
+
   private static void write(RetryKey retry, FieldWriter out) {
     out.text(1, retry.key()).number(2, retry.windowMillis());
     out.messages(3, retry.positions(), (position, to) -> to.number(1, position));
@@ -579,6 +587,7 @@ public final class CommandCodec {
       case FAIL -> 0;
       case SKIP -> 1;
       case REPLACE -> 2;
+      case REPLACE_ANY_TYPE -> 3;
     };
   }
 
@@ -592,7 +601,7 @@ public final class CommandCodec {
     long keep = in.number(KEEP);
     Recurrence rule = ScheduleCodec.readRule(RULE, in);
     OnConflict onConflict = in.constant(ON_CONFLICT, OnConflict.values(), CommandCodec::numberOf);
-    boolean isReplacing = onConflict == OnConflict.REPLACE;
+    boolean isReplacing = onConflict != OnConflict.FAIL && onConflict != OnConflict.SKIP;
     if (rule == null && timeout == 0) {
       return new Publication.Message(delay, ttl, uniqueKey, maxDelay, keep, batch, onConflict);
     } else if (rule == null && delay == 0 && ttl == 0 && maxDelay == 0 && !isReplacing) {
@@ -600,7 +609,7 @@ public final class CommandCodec {
           uniqueKey, timeout, keep, batch, onConflict == OnConflict.SKIP);
     } else if (rule != null
         && batch == null
-        && isReplacing
+        && onConflict == OnConflict.REPLACE
         && maxDelay == 0
         && timeout == 0
         && keep == 0) {
@@ -611,23 +620,23 @@ public final class CommandCodec {
 
   private static void write(RunSchedules.Answer answer, FieldWriter out) {
     out.text(1, answer.uniqueKey())
-        .fixed(2, answer.schedule().high())
-        .fixed(3, answer.schedule().low());
+        .position(2, answer.version().index(), answer.version().ordinal());
     out.number(4, answer.dueMicros());
     if (answer.run() != null) {
       out.message(5, answer.run(), CommandCodec::write);
     }
-    out.number(6, answer.nextMillis()).number(7, answer.delayMillis());
+    out.number(6, answer.nextMillis()).number(7, answer.delayMillis()).number(8, answer.missed());
   }
 
   private static RunSchedules.Answer readAnswer(FieldReader in, PayloadReader payloads) {
     return new RunSchedules.Answer(
         in.text(1),
-        new MessageId(in.fixed(2), in.fixed(3)),
+        in.position(2, MessagePosition::new),
         in.number(4),
         in.optionalMessage(5, run -> readMessage(run, payloads)),
         in.number(6),
-        in.number(7));
+        in.number(7),
+        in.number(8));
   }
 
   private static void write(WorkReport report, FieldWriter out) {
@@ -745,7 +754,14 @@ public final class CommandCodec {
       case CLOSE -> 1;
       case RELEASE -> 2;
       case CANCEL -> 3;
-      case DELETE -> 4;
+    };
+  }
+
+  private static int numberOf(DeclareSchedules.Mode mode) {
+    return switch (mode) {
+      case RENEW -> 0;
+      case DECLARE -> 1;
+      case FORCE -> 2;
     };
   }
 

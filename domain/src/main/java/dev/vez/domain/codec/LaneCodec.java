@@ -25,6 +25,7 @@ final class LaneCodec {
       out.number(1, micros).number(2, remainder).number(3, refilledAt).endElement(start);
     }
     out.number(12, lane.timerMicros()).number(14, lane.requestedUntilMicros());
+    MessageCodec.writeId(16, lane.pausedBy(), out);
   }
 
   static LaneRecord read(RecordKey.OfLane key, FieldReader in) {
@@ -44,7 +45,8 @@ final class LaneCodec {
         in.optionalMessage(
             10, it -> new LaneRecord.Tokens(it.number(1), it.integer(2), it.number(3))),
         in.number(12),
-        in.number(14));
+        in.number(14),
+        MessageCodec.readId(16, in));
   }
 
   /** The lane of the message is in the key, so the body omits it. */

@@ -8,8 +8,10 @@ import dev.vez.domain.message.BatchRef;
 import dev.vez.domain.message.MessageMetadata;
 import dev.vez.domain.message.MessageTraits;
 import dev.vez.domain.message.Setbacks;
+import dev.vez.domain.message.Tracking;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** Encodes a message's metadata, for both records and commands. */
@@ -24,10 +26,14 @@ final class MessageCodec {
   private static final int SOURCE = 50;
   private static final int RELEASED_KEY = 52;
   private static final int RUN = 54;
+  private static final int TRACKING = 56;
+  private static final int OUTLIVES_BATCH = 58;
+  private static final int CANCELLED_WITH = 60;
   private static final int LANE = 70;
   private static final int UNKNOWN_TYPE = 80;
   private static final int UNDECODABLE = 82;
   private static final int LOSSES = 84;
+  private static final int SNOOZED = 86;
 
   private MessageCodec() {}
 
@@ -58,7 +64,9 @@ final class MessageCodec {
       out.message(
           RELEASED_KEY,
           traits.released(),
-          (key, fields) -> fields.text(1, key.uniqueKey()).number(2, key.keepMillis()));
+          (had, fields) ->
+              writeTracking(
+                  3, had.tracking(), fields.text(1, had.uniqueKey()).number(2, had.keepMillis())));
     }
     if (traits.run() != null) {
       out.message(
@@ -66,10 +74,14 @@ final class MessageCodec {
           traits.run(),
           (run, fields) -> fields.text(1, run.schedule()).number(2, run.plannedMillis()));
     }
+    writeTracking(TRACKING, traits.tracking(), out);
+    if (traits.outlivesBatch()) {
+      writeBatch(CANCELLED_WITH, traits.cancelledWith(), out.flag(OUTLIVES_BATCH, true));
+    }
     LaneCodec.write(LANE, message.lane(), position, out);
     Setbacks setbacks = message.setbacks();
     out.number(UNKNOWN_TYPE, setbacks.unknownType()).number(UNDECODABLE, setbacks.undecodable());
-    out.number(LOSSES, setbacks.losses());
+    out.number(LOSSES, setbacks.losses()).flag(SNOOZED, setbacks.isSnoozed());
   }
 
   static MessageMetadata read(MessagePosition position, FieldReader in) {
@@ -94,22 +106,66 @@ final class MessageCodec {
         failuresHash,
         readTraits(in),
         LaneCodec.readRef(LANE, position, in),
-        Setbacks.of(in.integer(UNKNOWN_TYPE), in.integer(UNDECODABLE), in.integer(LOSSES)));
+        readSetbacks(in));
+  }
+
+  private static Setbacks readSetbacks(FieldReader in) {
+    Setbacks counts =
+        Setbacks.of(in.integer(UNKNOWN_TYPE), in.integer(UNDECODABLE), in.integer(LOSSES));
+    return in.flag(SNOOZED)
+        ? new Setbacks(counts.unknownType(), counts.undecodable(), counts.losses(), true)
+        : counts;
   }
 
   private static MessageTraits readTraits(FieldReader in) {
+    String uniqueKey = in.text(UNIQUE_KEY);
+    long sinceMicros = in.number(SINCE);
+    long expiresMicros = in.number(EXPIRES);
+    BatchRef batch = readBatch(BATCH, in);
     return new MessageTraits(
-            in.text(UNIQUE_KEY),
-            in.number(SINCE),
-            in.number(EXPIRES),
-            readBatch(BATCH, in),
+            uniqueKey,
+            sinceMicros,
+            expiresMicros,
+            batch,
             readCounts(COUNTS, in),
             in.number(KEEP),
             in.text(SOURCE),
             in.optionalMessage(
-                RELEASED_KEY, it -> new MessageTraits.ReleasedKey(it.text(1), it.number(2))),
-            in.optionalMessage(RUN, it -> new MessageTraits.Run(it.text(1), it.number(2))))
+                RELEASED_KEY,
+                it ->
+                    new MessageTraits.Released(
+                        it.text(1),
+                        it.number(2),
+                        Objects.requireNonNullElse(
+                            it.optionalMessage(3, MessageCodec::readTracking),
+                            Tracking.ANONYMOUS))),
+            in.optionalMessage(RUN, it -> new MessageTraits.Run(it.text(1), it.number(2))),
+            in.optionalMessage(TRACKING, MessageCodec::readTracking),
+            in.flag(OUTLIVES_BATCH) ? readBatch(CANCELLED_WITH, in) : batch)
         .canonical();
+  }
+
+  private static void writeTracking(int field, @Nullable Tracking tracking, FieldWriter out) {
+    if (tracking != null) {
+      int start = out.begin(field);
+      out.text(1, tracking.owner()).text(2, tracking.type());
+      out.flag(3, tracking.isDeclared()).endElement(start);
+    }
+  }
+
+  private static Tracking readTracking(FieldReader in) {
+    return new Tracking(in.text(1), in.text(2), in.flag(3));
+  }
+
+  static void writeId(int field, @Nullable MessageId id, FieldWriter out) {
+    if (id != null) {
+      int start = out.begin(field);
+      out.fixed(1, id.high()).fixed(2, id.low()).endElement(start);
+    }
+  }
+
+  static @Nullable MessageId readId(int field, FieldReader in) {
+    return in.optionalMessage(field, id -> new MessageId(id.fixed(1), id.fixed(2)));
   }
 
   static void writeBatch(int field, @Nullable BatchRef batch, FieldWriter out) {

@@ -16,14 +16,12 @@ import dev.vez.domain.message.Bytes;
 import dev.vez.domain.message.DelayedCounts;
 import dev.vez.domain.message.FailedAttempt;
 import dev.vez.domain.message.FailureHistory;
-import dev.vez.domain.message.Place;
 import dev.vez.domain.message.RowKind;
 import dev.vez.domain.record.ApiKeyRecord;
 import dev.vez.domain.record.AuthenticationRecord;
 import dev.vez.domain.record.CatalogueRecord;
 import dev.vez.domain.record.ConfigRecord;
 import dev.vez.domain.record.ConsumerRecord;
-import dev.vez.domain.record.DeclaredSchedulesRecord;
 import dev.vez.domain.record.DelayedMessageRecord;
 import dev.vez.domain.record.DigestRecord;
 import dev.vez.domain.record.DirectoryRecord;
@@ -36,6 +34,7 @@ import dev.vez.domain.record.GroupRecord;
 import dev.vez.domain.record.IdempotencyKeyCheckRecord;
 import dev.vez.domain.record.IdempotencyKeyDeadlineRecord;
 import dev.vez.domain.record.IdempotencyKeyRecord;
+import dev.vez.domain.record.JobRecord;
 import dev.vez.domain.record.LaneMessageRecord;
 import dev.vez.domain.record.LaneRecord;
 import dev.vez.domain.record.LaneTimerRecord;
@@ -45,12 +44,12 @@ import dev.vez.domain.record.MessageRecord;
 import dev.vez.domain.record.PayloadRecord;
 import dev.vez.domain.record.QueueRecord;
 import dev.vez.domain.record.RecordKey;
+import dev.vez.domain.record.SchedulesRecord;
 import dev.vez.domain.record.SettingsRecord;
 import dev.vez.domain.record.SharedLimitRecord;
 import dev.vez.domain.record.StateRecord;
 import dev.vez.domain.record.TenantSettingsRecord;
 import dev.vez.domain.record.UniqueKeyRecord;
-import dev.vez.domain.record.UniqueKeyState;
 import java.util.List;
 import java.util.function.Function;
 
@@ -69,7 +68,6 @@ public final class RecordCodec {
 
   private static final int KEY_PAGE = 10;
   private static final int FLOW_LANES = 40;
-  private static final int NAME_LANE = 40;
 
   private final FieldWriter out = new FieldWriter();
 
@@ -178,6 +176,8 @@ public final class RecordCodec {
               .text(3, tenant)
               .number(4, dueMicros)
               .position(5, position.index(), position.ordinal());
+      case RecordKey.OfJob(var queue, var id) ->
+          queue(queue, out).fixed(3, id.high()).fixed(4, id.low());
       case RecordKey.OfUniqueKey(var queue, var name) -> queue(queue, out).text(3, name);
       case RecordKey.OfLane(var queue, var tenant, var lane) ->
           queue(queue, out).text(3, tenant).text(4, lane);
@@ -194,7 +194,7 @@ public final class RecordCodec {
       case RecordKey.OfKeyCheck(var queue, var checkMicros, var used) ->
           queue(queue, out).text(3, used).number(4, checkMicros);
       case RecordKey.OfKeyDeadline(var queue) -> queue(queue, out);
-      case RecordKey.OfDeclaredSchedules(var queue) -> queue(queue, out);
+      case RecordKey.OfSchedules(var queue) -> queue(queue, out);
       case RecordKey.OfTenantSettings(var queue, var tenant) -> queue(queue, out).text(3, tenant);
       case RecordKey.OfCatalogue(var name) -> out.text(1, name);
       case RecordKey.OfSettings(var target) -> out.text(1, target.queue()).text(2, target.key());
@@ -246,13 +246,8 @@ public final class RecordCodec {
         out.end(message);
         out.number(4, numberOf(r.kind()));
       }
-      case UniqueKeyRecord r -> {
-        out.fixed(1, r.message().high()).fixed(2, r.message().low()).text(3, r.tenant());
-        out.number(4, r.place().micros()).position(5, r.position().index(), r.position().ordinal());
-        out.number(20, numberOf(r.place().kind()))
-            .message(22, r.state(), UniqueKeyStateCodec::write);
-        out.text(NAME_LANE, Place.laneOf(r.place()));
-      }
+      case JobRecord r -> JobCodec.write(r, out);
+      case UniqueKeyRecord r -> out.fixed(1, r.newest().high()).fixed(2, r.newest().low());
       case LaneRecord r -> LaneCodec.write(r, out);
       case LaneMessageRecord r -> LaneCodec.write(r, out);
       case LaneTimerRecord _ -> {}
@@ -297,7 +292,7 @@ public final class RecordCodec {
         out.flag(10, r.settings().isFairByTime());
         out.number(12, r.rounds().current()).number(14, r.rounds().sinceIndex());
       }
-      case DeclaredSchedulesRecord r -> r.uniqueKeys().forEach(key -> out.element(1, key));
+      case SchedulesRecord r -> ScheduleCodec.write(r, out);
       case IdempotencyKeyDeadlineRecord r ->
           out.number(1, r.nextCheckMicros())
               .position(2, r.validFrom().index(), r.validFrom().ordinal());
@@ -308,7 +303,7 @@ public final class RecordCodec {
         if (r.erasure() != null) {
           out.message(10, r.erasure(), SweepCodec::write);
         }
-        out.number(12, r.erasedIndex());
+        out.number(12, r.erasedIndex()).number(14, r.leaderSinceMicros());
       }
       case QueueRecord r -> CatalogueCodec.write(r, out);
       case CatalogueRecord r -> CatalogueCodec.write(r, out);
@@ -375,9 +370,10 @@ public final class RecordCodec {
               position,
               in.message(2, message -> MessageCodec.read(position, message)),
               in.constant(4, RowKind.values(), RecordCodec::numberOf));
-      case RecordKey.OfUniqueKey(var queue, var name) -> readUniqueKey(queue, name, in);
-      case RecordKey.OfDeclaredSchedules(var queue) ->
-          new DeclaredSchedulesRecord(queue, in.texts(1));
+      case RecordKey.OfJob job -> JobCodec.read(job, in);
+      case RecordKey.OfUniqueKey(var queue, var name) ->
+          new UniqueKeyRecord(queue, name, new MessageId(in.fixed(1), in.fixed(2)));
+      case RecordKey.OfSchedules(var queue) -> ScheduleCodec.read(queue, in);
       case RecordKey.OfLane lane -> LaneCodec.read(lane, in);
       case RecordKey.OfLaneMessage message -> LaneCodec.read(message, in);
       case RecordKey.OfLaneTimer(var queue, var tenant, var micros, var lane) ->
@@ -450,7 +446,8 @@ public final class RecordCodec {
             turn,
             in.number(8),
             in.optionalMessage(10, SweepCodec::readErasure),
-            in.number(12));
+            in.number(12),
+            in.number(14));
       }
       case RecordKey.OfQueue(var queue) -> CatalogueCodec.readQueue(queue, in);
       case RecordKey.OfCatalogue(var name) -> CatalogueCodec.readEntry(name, in);
@@ -462,17 +459,6 @@ public final class RecordCodec {
       case RecordKey.OfDirectory() -> GroupCodec.readDirectory(in);
       case RecordKey.OfFence() -> new FenceRecord(in.number(1), in.flag(2));
     };
-  }
-
-  private static UniqueKeyRecord readUniqueKey(QueueId queue, String name, FieldReader in) {
-    MessageId message = new MessageId(in.fixed(1), in.fixed(2));
-    String tenant = in.text(3);
-    long micros = in.number(4);
-    MessagePosition position = in.position(5, MessagePosition::new);
-    RowKind kind = in.constant(20, RowKind.values(), RecordCodec::numberOf);
-    UniqueKeyState state = in.message(22, UniqueKeyStateCodec::read);
-    return new UniqueKeyRecord(
-        queue, name, message, tenant, Place.of(micros, kind, in.text(NAME_LANE)), position, state);
   }
 
   private static DelayedCounts readKinds(FieldReader in) {
@@ -511,7 +497,7 @@ public final class RecordCodec {
       int start = out.begin(12);
       out.number(1, bucket.untilMicros()).number(2, bucket.count()).endElement(start);
     }
-    out.flag(14, limits.hasBoundSchedules());
+    MessageCodec.writeId(16, limits.pausedBy(), out.flag(14, limits.hasBoundSchedules()));
   }
 
   private static FlowLimits readFlowLimits(FieldReader in) {
@@ -528,7 +514,8 @@ public final class RecordCodec {
         in.number(10),
         new ExpiringCount(
             in.messages(12, each -> new ExpiringCount.Bucket(each.number(1), each.number(2)))),
-        in.flag(14));
+        in.flag(14),
+        MessageCodec.readId(16, in));
   }
 
   private static void write(FailureHistory history, FieldWriter out) {
@@ -558,13 +545,14 @@ public final class RecordCodec {
     };
   }
 
-  private static int numberOf(RowKind kind) {
+  static int numberOf(RowKind kind) {
     return switch (kind) {
       case MESSAGE -> 0;
       case DEAD_LETTER -> 1;
       case FOLLOW_UP -> 2;
       case SCHEDULE -> 3;
       case RESULT -> 4;
+      case BLOCKED -> 5;
     };
   }
 

@@ -1,7 +1,9 @@
 package dev.vez.domain.codec;
 
+import dev.vez.domain.id.QueueId;
 import dev.vez.domain.message.Recurrence;
-import dev.vez.domain.record.UniqueKeyState.Schedule;
+import dev.vez.domain.record.JobDetails.Schedule;
+import dev.vez.domain.record.SchedulesRecord;
 import org.jspecify.annotations.Nullable;
 
 /** Encodes the rule and the state of a recurring schedule. */
@@ -12,7 +14,8 @@ final class ScheduleCodec {
   static void writeRule(int field, Recurrence rule, FieldWriter out) {
     int start = out.begin(field);
     out.number(1, rule.everyMillis()).text(2, rule.cron()).text(3, rule.zone());
-    out.number(4, rule.jitterMillis()).number(6, rule.offsetMillis()).endElement(start);
+    out.number(4, rule.jitterMillis()).number(6, rule.offsetMillis());
+    out.number(8, rule.catchUpMillis()).endElement(start);
   }
 
   static @Nullable Recurrence readRule(int field, FieldReader in) {
@@ -20,7 +23,8 @@ final class ScheduleCodec {
   }
 
   private static Recurrence readRule(FieldReader in) {
-    return new Recurrence(in.number(1), in.text(2), in.text(3), in.number(4), in.number(6));
+    return new Recurrence(
+        in.number(1), in.text(2), in.text(3), in.number(4), in.number(6), in.number(8));
   }
 
   /** Uses the fields from 2 on. */
@@ -42,5 +46,22 @@ final class ScheduleCodec {
         new Schedule.Runs(in.number(8), in.number(9), in.number(10)),
         in.flag(11),
         in.number(12));
+  }
+
+  static void write(SchedulesRecord record, FieldWriter out) {
+    record.uniqueKeys().forEach(key -> out.element(1, key));
+    out.messages(2, record.declarations(), (hash, to) -> to.fixed(1, hash));
+    out.fixed(3, record.current()).number(4, record.renewedMicros());
+    record.pausedKeys().forEach(key -> out.element(5, key));
+  }
+
+  static SchedulesRecord read(QueueId queue, FieldReader in) {
+    return new SchedulesRecord(
+        queue,
+        in.texts(1),
+        in.messages(2, it -> it.fixed(1)),
+        in.fixed(3),
+        in.number(4),
+        in.texts(5));
   }
 }

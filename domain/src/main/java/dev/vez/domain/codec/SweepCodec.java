@@ -25,7 +25,7 @@ final class SweepCodec {
     out.number(4, numberOf(sweep.state()));
     write(5, sweep.next(), out);
     out.number(9, sweep.nextMicros()).number(10, sweep.changed());
-    out.flag(12, sweep.isFinished()).number(14, sweep.startMicros());
+    out.flag(12, sweep.isFinished()).number(14, sweep.startMicros()).number(16, sweep.left());
   }
 
   static Sweep read(FieldReader in) {
@@ -37,7 +37,8 @@ final class SweepCodec {
         in.number(9),
         in.number(10),
         in.flag(12),
-        in.number(14));
+        in.number(14),
+        in.number(16));
   }
 
   static void write(SweepTask task, FieldWriter out) {

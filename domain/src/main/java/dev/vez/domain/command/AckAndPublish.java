@@ -31,7 +31,8 @@ public record AckAndPublish(
   /** The possible outcomes. */
   public sealed interface Outcome extends CommandOutcome
       permits Published,
-          Dropped,
+          Suppressed,
+          TooDeep,
           Refused,
           Conflict,
           CommandOutcome.LeaseNotFound,
@@ -41,19 +42,19 @@ public record AckAndPublish(
   /**
    * The job has succeeded, and its messages are in their queues.
    *
-   * @param skipped the messages that were not stored, because they asked to be skipped, or because
-   *     their batch was skipped or cancelled
+   * @param skipped the messages that were not stored, because they asked to be skipped, because
+   *     their batch was skipped or cancelled, or because a newer job has taken the job's own key
    */
   public record Published(List<MessageId> skipped) implements Outcome {}
 
   /** Nothing was done, because the unique key of a message is held. The lease remains. */
-  public record Conflict(UniqueKeyClaim claim, UniqueKeyClaim.Kind rejected) implements Outcome {}
+  public record Conflict(UniqueKeyClaim claim, UniqueKeyClaim rejected) implements Outcome {}
 
-  /**
-   * The job was cancelled, or it was replaced and has tried to publish its own unique key. The job
-   * has ended without success.
-   */
-  public record Dropped() implements Outcome {}
+  /** Nothing was done, because a batch would be nested too deeply. The lease remains. */
+  public record TooDeep() implements Outcome {}
+
+  /** The job has succeeded, but has published nothing, because it was cancelled. */
+  public record Suppressed() implements Outcome {}
 
   /**
    * Nothing was done, and the lease remains.

@@ -18,12 +18,9 @@ public record ChangeBatch(
   public enum Action {
     CLOSE,
 
-    /** Makes the follow-up pending, whether or not the batch is complete. */
+    /** Makes the follow-up pending, and cancels the unfinished members. */
     RELEASE,
 
-    CANCEL,
-
-    /** Cancels the batch, and frees its key at once. */
-    DELETE
+    CANCEL
   }
 }

@@ -4,6 +4,7 @@ import dev.vez.domain.id.MessageId;
 import dev.vez.domain.id.MessagePosition;
 import dev.vez.domain.id.QueueId;
 import dev.vez.domain.message.Place;
+import dev.vez.domain.message.UniqueKeyClaim;
 
 /**
  * Retries, redrives, dead-letters or deletes one message that has no lease. There is no index by
@@ -36,7 +37,7 @@ public record ChangeMessage(
 
   /** The possible outcomes. */
   public sealed interface Outcome extends CommandOutcome
-      permits Changed, NotFound, NotApplicable, EntryFull {}
+      permits Changed, NotFound, NotApplicable, KeyHeld, EntryFull {}
 
   /** The action was executed. */
   public record Changed() implements Outcome {}
@@ -46,6 +47,9 @@ public record ChangeMessage(
 
   /** Rejected: the action does not apply to this kind of message. */
   public record NotApplicable() implements Outcome {}
+
+  /** Rejected: an unfinished message holds the unique key of the dead letter. */
+  public record KeyHeld(UniqueKeyClaim claim) implements Outcome {}
 
   /**
    * Rejected: the entry has reached its limit of moved dead letters, or has just changed the

@@ -71,24 +71,29 @@ public record PublishMessages(
      */
     record Replaced() implements MessageOutcome {}
 
+    /** The message has changed the schedule that holds its unique key, which keeps its ID. */
+    record Updated(MessageId schedule) implements MessageOutcome {}
+
     /** Another message holds the unique key, and stays. */
     record Skipped(MessageId holder) implements MessageOutcome {}
 
     /** Rejected: another message holds the unique key. */
-    record Conflict(UniqueKeyClaim claim, UniqueKeyClaim.Kind rejected) implements MessageOutcome {}
+    record Conflict(UniqueKeyClaim claim, UniqueKeyClaim rejected) implements MessageOutcome {}
 
     /** Whether the message was added to the queue. */
     static boolean isStored(MessageOutcome outcome) {
-      return outcome instanceof Accepted || outcome instanceof Replaced;
+      return outcome instanceof Accepted
+          || outcome instanceof Replaced
+          || outcome instanceof Updated;
     }
 
     /**
      * Duplicate: the idempotency key was used before. Nothing was done.
      *
      * @param first the message that was accepted with this key
-     * @param isKeyWrong whether the duplicate has a unique key that does not lead to that message
+     * @param isUntracked whether the duplicate is tracked, but that message is not
      */
-    record DuplicateKey(MessageId first, boolean isKeyWrong) implements MessageOutcome {}
+    record DuplicateKey(MessageId first, boolean isUntracked) implements MessageOutcome {}
 
     /**
      * An earlier attempt with the same retry key and position was accepted. Nothing was done.
@@ -109,6 +114,9 @@ public record PublishMessages(
 
     /** Rejected: its batch is closed, or the follow-up no longer waits. */
     record BatchClosed() implements MessageOutcome {}
+
+    /** Rejected: it is a follow-up whose batch would be nested too deeply. */
+    record TooDeep() implements MessageOutcome {}
   }
 
   /** The possible outcomes. */

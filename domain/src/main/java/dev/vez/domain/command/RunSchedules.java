@@ -1,6 +1,6 @@
 package dev.vez.domain.command;
 
-import dev.vez.domain.id.MessageId;
+import dev.vez.domain.id.MessagePosition;
 import dev.vez.domain.id.QueueId;
 import dev.vez.domain.message.NewMessage;
 import java.util.List;
@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The leader's answers to {@link dev.vez.domain.effect.ScheduleDue}. Idempotent: an answer applies
- * only while its schedule has the same ID and due time.
+ * only while its schedule has the same version and due time.
  *
  * @param queue the queue
  * @param answers one or more
@@ -25,21 +25,25 @@ public record RunSchedules(QueueId queue, List<Answer> answers, long tenantBytes
    * The answer for one schedule.
    *
    * @param uniqueKey the unique key of the schedule
-   * @param schedule the ID of the schedule
+   * @param version the position at which the schedule was last published
    * @param dueMicros the log time at which the schedule was due
    * @param run the message to publish, without a payload: the state machine copies the schedule's
-   *     payload. Null if the planned time has not come by the leader's wall clock
+   *     payload. Null if the planned time has not come by the leader's wall clock, or if it is too
+   *     old to be made up
    * @param nextMillis for cron: the next planned time, in epoch milliseconds
-   * @param delayMillis for cron: the time until {@code nextMillis} plus the rule's offset, 1 or
-   *     greater
+   * @param delayMillis for cron: the time until {@code nextMillis} plus the rule's offset; negative
+   *     while the schedule catches up
+   * @param missed for cron: how many planned times before {@code nextMillis} get no run, not
+   *     counting that of {@code run}
    */
   public record Answer(
       String uniqueKey,
-      MessageId schedule,
+      MessagePosition version,
       long dueMicros,
       @Nullable NewMessage run,
       long nextMillis,
-      long delayMillis) {}
+      long delayMillis,
+      long missed) {}
 
   /** The possible outcomes. */
   public sealed interface Outcome extends CommandOutcome
@@ -49,7 +53,7 @@ public record RunSchedules(QueueId queue, List<Answer> answers, long tenantBytes
    * The answers that were still current have been applied.
    *
    * @param started number of runs that were published
-   * @param skipped number of runs that were skipped, because the previous run had not ended
+   * @param skipped number of planned times that got no run
    */
-  public record Ran(int started, int skipped) implements Outcome {}
+  public record Ran(int started, long skipped) implements Outcome {}
 }

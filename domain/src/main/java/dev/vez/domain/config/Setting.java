@@ -4,7 +4,6 @@ import static dev.vez.domain.config.SettingType.choice;
 import static dev.vez.domain.config.SettingType.duration;
 import static dev.vez.domain.config.SettingType.integer;
 
-import dev.vez.domain.command.NackVerdict;
 import dev.vez.domain.message.Publication;
 import java.util.Arrays;
 import java.util.List;
@@ -38,13 +37,14 @@ public enum Setting {
       20L,
       Scope.QUEUE,
       "Failed attempts after which a message becomes a dead letter; 0 for no limit."),
-  MAX_RETRY_DELAY(
+  RETRY_DELAYS(
       4,
-      "max_retry_delay_ms",
-      duration(0, NackVerdict.Retry.DELAY_MILLIS_MAX),
-      600_000L,
+      "retry_delays_ms",
+      SettingType.DELAYS,
+      List.of(1_000L, 10_000L, 60_000L, 300_000L, 600_000L),
       Scope.QUEUE,
-      "Longest backoff before a retry; 0 to retry at once."),
+      "Backoff before the first retry, the second, and so on. The last delay repeats, and each is"
+          + " up to a quarter shorter."),
   DELAY(
       5,
       "delay_ms",

@@ -1,9 +1,11 @@
 package dev.vez.domain.config;
 
+import dev.vez.domain.command.NackVerdict;
 import dev.vez.domain.record.SharedLimitRecord;
 import java.math.BigDecimal;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,6 +21,8 @@ public record SettingType(Kind kind, long min, long max, List<String> choices) {
   public enum Kind {
     /** A {@link Long} in milliseconds. */
     DURATION,
+    /** A {@link List} of such durations, not empty. */
+    DURATIONS,
     /** A {@link Long}. */
     INTEGER,
     /** A {@link Long} in millionths. */
@@ -40,12 +44,16 @@ public record SettingType(Kind kind, long min, long max, List<String> choices) {
   /** Placeholder for the message's tenant in an entry of {@link Setting#SHARED_LIMITS}. */
   public static final String TENANT_PLACEHOLDER = "{tenant}";
 
+  /** Maximum length of a list of durations. */
+  public static final int DURATIONS_MAX = 16;
+
   private static final int LIMITS_MAX = 16;
   private static final int LIMIT_BYTES_MAX = 128;
 
   static final SettingType DECIMAL = of(Kind.DECIMAL, 0, SharedLimitRecord.RATE_MICROS_MAX);
   static final SettingType HOURLY_OR_FASTER =
       of(Kind.DECIMAL, SharedLimitRecord.MICROS / 3_600, SharedLimitRecord.RATE_MICROS_MAX);
+  static final SettingType DELAYS = of(Kind.DURATIONS, 0, NackVerdict.Retry.DELAY_MILLIS_MAX);
   static final SettingType BOOLEAN = of(Kind.BOOLEAN, 0, 0);
   static final SettingType LIMITS = of(Kind.LIST, 0, 0);
   static final SettingType QUEUE = of(Kind.QUEUE, 0, 0);
@@ -72,6 +80,8 @@ public record SettingType(Kind kind, long min, long max, List<String> choices) {
   public String expected() {
     return switch (kind) {
       case DURATION -> "a number of milliseconds from " + min + " to " + max;
+      case DURATIONS ->
+          "1 to " + DURATIONS_MAX + " numbers of milliseconds from " + min + " to " + max;
       case INTEGER -> "a whole number from " + min + " to " + max;
       case DECIMAL ->
           (min == 0 ? "0, or a number from 0.000001" : "a number from " + format(min))
@@ -110,11 +120,18 @@ public record SettingType(Kind kind, long min, long max, List<String> choices) {
           "Expected " + expected() + (kind == Kind.DECIMAL ? "" : ", but got " + number);
       case String text when kind == Kind.CHOICE && !choices.contains(text) ->
           "Expected " + expected();
+      case List<?> durations when kind == Kind.DURATIONS -> problemOfDurations(durations);
       case List<?> names -> problemOfLimits(names);
       case TextMap map when map.problem() != null ->
           "Expected " + expected() + ", but got " + map.problem();
       default -> null;
     };
+  }
+
+  private @Nullable String problemOfDurations(List<?> durations) {
+    return durations.size() > DURATIONS_MAX
+        ? "Expected " + expected() + ", but got " + durations.size() + " numbers"
+        : durations.stream().map(this::problem).filter(Objects::nonNull).findFirst().orElse(null);
   }
 
   private @Nullable String problemOfLimits(List<?> names) {
@@ -147,6 +164,10 @@ public record SettingType(Kind kind, long min, long max, List<String> choices) {
       case CHOICE, QUEUE, SCRIPT -> value instanceof String;
       case MAP -> value instanceof TextMap map && !map.entries().isEmpty();
       case LIST -> value instanceof List<?> list && !list.isEmpty();
+      case DURATIONS ->
+          value instanceof List<?> list
+              && !list.isEmpty()
+              && list.stream().allMatch(Long.class::isInstance);
     };
   }
 }

@@ -140,7 +140,13 @@ public final class Settings {
     return has(setting) || setting.defaultValue() != null ? (String) value(setting) : "";
   }
 
-  /** Returns a list; empty if it is not set. */
+  /** Returns a list of durations in milliseconds, or else its default. */
+  @SuppressWarnings("unchecked") // Checked when the value is set.
+  public List<Long> durations(Setting setting) {
+    return (List<Long>) value(setting);
+  }
+
+  /** Returns a list of names; empty if it is not set. */
   @SuppressWarnings("unchecked") // Lists contain only strings.
   public List<String> list(Setting setting) {
     return has(setting) ? (List<String>) value(setting) : List.of();

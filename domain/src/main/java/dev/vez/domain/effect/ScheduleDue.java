@@ -2,7 +2,7 @@ package dev.vez.domain.effect;
 
 import dev.vez.domain.id.QueueId;
 import dev.vez.domain.message.MessageMetadata;
-import dev.vez.domain.record.UniqueKeyState;
+import dev.vez.domain.record.JobDetails;
 
 /**
  * Asks the leader to start a run of a schedule. Repeated every 10 seconds until the leader has
@@ -14,5 +14,5 @@ import dev.vez.domain.record.UniqueKeyState;
  * @param schedule its rule and its planned time
  */
 public record ScheduleDue(
-    QueueId queue, String tenant, MessageMetadata message, UniqueKeyState.Schedule schedule)
+    QueueId queue, String tenant, MessageMetadata message, JobDetails.Schedule schedule)
     implements Effect {}

@@ -6,7 +6,8 @@ package dev.vez.domain.message;
  * @param unfinished members that are scheduled, pending, running or retrying
  * @param succeeded members that were acked
  * @param failed members that became dead letters
- * @param dropped members that were cancelled, replaced or purged, or have expired
+ * @param dropped members that were cancelled, replaced or purged, have expired, or were skipped for
+ *     a job outside the batch
  * @param isPartial whether work is missing that the numbers do not show: the batch was not closed,
  *     or a nested batch has not fully succeeded
  */

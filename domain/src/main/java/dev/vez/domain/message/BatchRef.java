@@ -8,6 +8,6 @@ import dev.vez.domain.id.QueueId;
  *
  * @param queue the follow-up's queue
  * @param uniqueKey the follow-up's unique key, which includes its tenant
- * @param id the follow-up's ID, to tell it from a newer message with the same key
+ * @param id the follow-up's ID
  */
 public record BatchRef(QueueId queue, String uniqueKey, MessageId id) {}

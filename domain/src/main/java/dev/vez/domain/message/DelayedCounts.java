@@ -16,6 +16,7 @@ public record DelayedCounts(long retrying, long followUps, long schedules, long 
   public DelayedCounts plus(Place place, MessageMetadata message, int change) {
     return switch (place.kind()) {
       case MESSAGE, DEAD_LETTER -> message.isRetry() ? plus(change, 0, 0, 0) : this;
+      case BLOCKED -> this;
       case FOLLOW_UP -> plus(0, change, 0, 0);
       case SCHEDULE -> plus(0, 0, change, 0);
       case RESULT -> plus(0, 0, 0, change);

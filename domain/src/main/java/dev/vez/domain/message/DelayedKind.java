@@ -11,6 +11,7 @@ public enum DelayedKind {
   public boolean includes(RowKind kind, MessageMetadata message) {
     return switch (kind) {
       case MESSAGE -> this == (message.isRetry() ? RETRYING : SCHEDULED);
+      case BLOCKED -> this == SCHEDULED;
       case FOLLOW_UP -> this == FOLLOW_UP;
       case SCHEDULE -> this == SCHEDULE;
       case DEAD_LETTER, RESULT -> false;

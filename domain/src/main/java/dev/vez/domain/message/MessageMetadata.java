@@ -132,9 +132,31 @@ public record MessageMetadata(
     return with(nextAttempt(), newFailuresHash, Setbacks.NONE);
   }
 
-  /** Whether a delivery has failed, was declined or was lost, so that the next one is a retry. */
+  /** Whether its last delivery has failed, was declined or was lost. A snooze is not a failure. */
   public boolean isRetry() {
-    return attempts > 0 || !setbacks.equals(Setbacks.NONE);
+    return !setbacks.isSnoozed() && (attempts > 0 || !setbacks.equals(Setbacks.NONE));
+  }
+
+  /** Returns a copy with another ID and the hash of another payload. */
+  public MessageMetadata withContent(MessageId newId, long newPayloadHash) {
+    return new MessageMetadata(
+        newId,
+        published,
+        weight,
+        sharedLimits,
+        amounts,
+        attempts,
+        publishedAtMillis,
+        newPayloadHash,
+        failuresHash,
+        traits,
+        lane,
+        setbacks);
+  }
+
+  /** Returns a copy with other traits. */
+  public MessageMetadata with(MessageTraits newTraits) {
+    return with(newTraits, publishedAtMillis);
   }
 
   /** Returns a copy with other setbacks. */

@@ -1,5 +1,6 @@
 package dev.vez.domain.message;
 
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -17,6 +18,11 @@ import org.jspecify.annotations.Nullable;
  *     in the source's own {@code NAME.dlq}
  * @param released what a dead letter regains in a redrive; null for nothing
  * @param run the schedule that has started it, or null
+ * @param tracking null if it cannot be found by its ID. Never null for a stored message with a
+ *     unique key or a kept outcome
+ * @param cancelledWith the batch whose cancellation covers it, or null. This is {@code batch},
+ *     unless it stands in for a job from outside that batch that was skipped or replaced. Then it
+ *     is the innermost batch that encloses both jobs, which also waits for it
  */
 public record MessageTraits(
     String uniqueKey,
@@ -26,8 +32,10 @@ public record MessageTraits(
     @Nullable BatchCounts counts,
     long keepMillis,
     String source,
-    @Nullable ReleasedKey released,
-    @Nullable Run run) {
+    @Nullable Released released,
+    @Nullable Run run,
+    @Nullable Tracking tracking,
+    @Nullable BatchRef cancelledWith) {
 
   /**
    * Identifies a run of a schedule.
@@ -37,32 +45,34 @@ public record MessageTraits(
    */
   public record Run(String schedule, long plannedMillis) {}
 
-  /**
-   * The unique key that a message had before it became a dead letter, and its {@code keepMillis}.
-   */
-  public record ReleasedKey(String uniqueKey, long keepMillis) {}
+  /** What a tracked message had before it became a dead letter. */
+  public record Released(String uniqueKey, long keepMillis, Tracking tracking) {}
 
   /** The message has no unique key and never expires. */
   public static final MessageTraits NONE = new MessageTraits("", 0, 0);
 
   /** Creates the traits of a message that belongs to no batch and keeps no outcome. */
   public MessageTraits(String uniqueKey, long sinceMicros, long expiresMicros) {
-    this(uniqueKey, sinceMicros, expiresMicros, null, null, 0, "", null, null);
+    this(uniqueKey, sinceMicros, expiresMicros, null, null, 0, "", null, null, null, null);
   }
 
   /** Returns the traits as a dead letter, which leaves its batch and releases its unique key. */
   public MessageTraits asDeadLetter(String newSource, long newExpiresMicros) {
-    ReleasedKey key = uniqueKey.isEmpty() ? released : new ReleasedKey(uniqueKey, keepMillis);
-    return new MessageTraits("", 0, newExpiresMicros, null, counts, 0, newSource, key, run)
+    Released had = tracking == null ? released : new Released(uniqueKey, keepMillis, tracking);
+    return new MessageTraits(
+            "", 0, newExpiresMicros, null, counts, 0, newSource, had, run, null, null)
         .canonical();
   }
 
-  /** Returns the traits after a redrive at this log time, with a key or none. */
-  public MessageTraits asRedriven(@Nullable ReleasedKey key, long nowMicros) {
-    return key == null
-        ? NONE.withCounts(counts).withRun(run).canonical()
-        : new MessageTraits(
-            key.uniqueKey(), nowMicros, 0, null, counts, key.keepMillis(), "", null, run);
+  /** Returns the traits after a redrive at this log time. */
+  public MessageTraits asRedriven(long nowMicros) {
+    MessageTraits regained =
+        released instanceof Released(var key, var keep, var tracked)
+            ? new MessageTraits(key, key.isEmpty() ? 0 : nowMicros, 0)
+                .withTracking(tracked)
+                .withGuarantees(0, keep, null)
+            : NONE;
+    return regained.withCounts(counts).withRun(run).canonical();
   }
 
   /** Returns {@link #NONE} if it is equal. Most messages share that object, which saves memory. */
@@ -70,31 +80,89 @@ public record MessageTraits(
     return equals(NONE) ? NONE : this;
   }
 
+  /** Whether it is a member that runs even if its own batch is cancelled. */
+  public boolean outlivesBatch() {
+    return !Objects.equals(batch, cancelledWith);
+  }
+
+  /** Whether it is a declared schedule. */
+  public boolean isDeclared() {
+    return tracking != null && tracking.isDeclared();
+  }
+
   public MessageTraits withBatch(@Nullable BatchRef newBatch) {
-    return new MessageTraits(
-        uniqueKey, sinceMicros, expiresMicros, newBatch, counts, keepMillis, source, released, run);
+    return with(newBatch, counts, run, tracking)
+        .withGuarantees(expiresMicros, keepMillis, newBatch);
   }
 
   public MessageTraits withCounts(@Nullable BatchCounts newCounts) {
-    return new MessageTraits(
-        uniqueKey, sinceMicros, expiresMicros, batch, newCounts, keepMillis, source, released, run);
+    return with(batch, newCounts, run, tracking);
   }
 
   public MessageTraits withRun(@Nullable Run newRun) {
-    return new MessageTraits(
-        uniqueKey, sinceMicros, expiresMicros, batch, counts, keepMillis, source, released, newRun);
+    return with(batch, counts, newRun, tracking);
   }
 
-  /** Returns the approximate heap size in bytes, 0 for {@link #NONE}. */
+  public MessageTraits withTracking(@Nullable Tracking newTracking) {
+    return with(batch, counts, run, newTracking);
+  }
+
+  /** Returns a copy with the properties that a skipped message passes on to its key's holder. */
+  public MessageTraits withGuarantees(
+      long newExpiresMicros, long newKeepMillis, @Nullable BatchRef newCancelledWith) {
+    return new MessageTraits(
+        uniqueKey,
+        sinceMicros,
+        newExpiresMicros,
+        batch,
+        counts,
+        newKeepMillis,
+        source,
+        released,
+        run,
+        tracking,
+        newCancelledWith);
+  }
+
+  private MessageTraits with(
+      @Nullable BatchRef newBatch,
+      @Nullable BatchCounts newCounts,
+      @Nullable Run newRun,
+      @Nullable Tracking newTracking) {
+    return new MessageTraits(
+        uniqueKey,
+        sinceMicros,
+        expiresMicros,
+        newBatch,
+        newCounts,
+        keepMillis,
+        source,
+        released,
+        newRun,
+        newTracking,
+        cancelledWith);
+  }
+
+  /**
+   * Returns the approximate heap size in bytes, 0 for {@link #NONE}. For a tracked message, {@link
+   * #withGuarantees} does not change it.
+   */
   public int bytes() {
     return equals(NONE)
         ? 0
         : 80
             + uniqueKey.length()
             + source.length()
+            + bytesOf(tracking)
             + (run == null ? 0 : 64 + run.schedule().length())
-            + (released == null ? 0 : 64 + released.uniqueKey().length())
+            + (released == null
+                ? 0
+                : 64 + released.uniqueKey().length() + bytesOf(released.tracking()))
             + (batch == null ? 0 : 128 + batch.uniqueKey().length());
+  }
+
+  private static int bytesOf(@Nullable Tracking tracking) {
+    return tracking == null ? 0 : 96 + tracking.owner().length() + tracking.type().length();
   }
 
   /** Whether a message has expired at this log time. */

@@ -3,6 +3,7 @@ package dev.vez.domain.message;
 import dev.vez.domain.id.MessageId;
 import dev.vez.domain.id.MessagePosition;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A message as the leader proposes it, with all decisions already made.
@@ -82,9 +83,25 @@ public record NewMessage(
 
   /** Returns a copy that is a run of a schedule. */
   public NewMessage as(MessageTraits.Run run) {
-    MessageMetadata ofRun =
-        metadata.with(metadata.traits().withRun(run), metadata.publishedAtMillis());
-    return new NewMessage(tenant, ofRun, payload, idempotencyKey, publication);
+    return with(metadata.traits().withRun(run));
+  }
+
+  /** Returns a copy that can be found by its ID. */
+  public NewMessage with(Tracking tracking) {
+    return with(metadata.traits().withTracking(tracking));
+  }
+
+  /** Returns a copy with the traits that its publication does not determine. */
+  public NewMessage with(MessageTraits traits) {
+    return new NewMessage(tenant, metadata.with(traits), payload, idempotencyKey, publication);
+  }
+
+  /** Returns its tracking, or null if it has no handle, no unique key and no kept outcome. */
+  public @Nullable Tracking tracking() {
+    Tracking requested = metadata.traits().tracking();
+    return requested == null && (!publication.uniqueKey().isEmpty() || publication.keepMillis() > 0)
+        ? Tracking.ANONYMOUS
+        : requested;
   }
 
   /** Returns a copy with a lane; itself if the name is empty. */

@@ -7,5 +7,7 @@ public enum OnConflict {
   /** Keeps the existing message, and stores nothing. */
   SKIP,
   /** Ends the existing message. A running job may finish, but is not retried. */
-  REPLACE
+  REPLACE,
+  /** Like {@link #REPLACE}, but also if the job types differ. Only for the names of scripts. */
+  REPLACE_ANY_TYPE
 }

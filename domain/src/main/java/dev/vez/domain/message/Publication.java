@@ -22,6 +22,11 @@ public sealed interface Publication {
     return null;
   }
 
+  /** Returns for how many milliseconds the outcome is kept. */
+  default long keepMillis() {
+    return 0;
+  }
+
   /**
    * An ordinary message.
    *
@@ -29,7 +34,7 @@ public sealed interface Publication {
    * @param ttlMillis time to live, counted from the end of the delay; 0 for no limit
    * @param maxDelayMillis with a unique key: caps the total delay of messages that replace each
    *     other. At least {@code delayMillis}, or 0 for no limit
-   * @param keepMillis with a unique key: how long the outcome is kept
+   * @param keepMillis how long the outcome is kept
    */
   record Message(
       long delayMillis,
@@ -69,7 +74,7 @@ public sealed interface Publication {
   /**
    * The follow-up of a new batch.
    *
-   * @param timeoutMillis how long the follow-up waits for its members; positive
+   * @param timeoutMillis how long the open batch waits for a new member; positive
    * @param keepMillis how long the outcome is kept
    * @param batch the enclosing batch, or null
    * @param isSkippable whether it is skipped, instead of rejected, if another batch holds its key

@@ -11,9 +11,16 @@ package dev.vez.domain.message;
  *     #JITTER_MILLIS_MAX}; 0 for none
  * @param offsetMillis how long after its planned time each run of this schedule starts. The leader
  *     chooses it below {@code jitterMillis}
+ * @param catchUpMillis missed times up to this long ago get a run each, up to {@link
+ *     Publication#MILLIS_MAX}; 0 if all missed times share one run
  */
 public record Recurrence(
-    long everyMillis, String cron, String zone, long jitterMillis, long offsetMillis) {
+    long everyMillis,
+    String cron,
+    String zone,
+    long jitterMillis,
+    long offsetMillis,
+    long catchUpMillis) {
 
   /** Shortest interval in milliseconds. */
   public static final long EVERY_MILLIS_MIN = 1_000;
@@ -23,7 +30,7 @@ public record Recurrence(
 
   /** Creates a rule without jitter. */
   public Recurrence(long everyMillis, String cron, String zone) {
-    this(everyMillis, cron, zone, 0, 0);
+    this(everyMillis, cron, zone, 0, 0, 0);
   }
 
   /** Returns the rule for an interval. */
@@ -38,6 +45,16 @@ public record Recurrence(
 
   /** Returns a copy with the given jitter and an offset of 0. The leader assigns the offset. */
   public Recurrence withJitter(long millis) {
-    return new Recurrence(everyMillis, cron, zone, millis, 0);
+    return new Recurrence(everyMillis, cron, zone, millis, 0, catchUpMillis);
+  }
+
+  /** Returns a copy with the given catch-up window. */
+  public Recurrence withCatchUp(long millis) {
+    return new Recurrence(everyMillis, cron, zone, jitterMillis, offsetMillis, millis);
+  }
+
+  /** Whether another rule has the same planned times. */
+  public boolean hasSameTimes(Recurrence other) {
+    return everyMillis == other.everyMillis && cron.equals(other.cron) && zone.equals(other.zone);
   }
 }

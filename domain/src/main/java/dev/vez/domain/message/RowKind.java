@@ -8,9 +8,11 @@ package dev.vez.domain.message;
 public enum RowKind {
   /** A scheduled or retrying message. When due, it becomes pending. */
   MESSAGE,
+  /** A message whose unique key a running job still has. When due, it tries again. */
+  BLOCKED,
   /** A dead letter that its entry had no room to move. When due, it moves. */
   DEAD_LETTER,
-  /** The follow-up of an incomplete batch. When due, the batch times out. */
+  /** The follow-up of an incomplete batch. When due, an open batch may time out. */
   FOLLOW_UP,
   /** A recurring schedule. When due, it starts a run. */
   SCHEDULE,
@@ -21,22 +23,22 @@ public enum RowKind {
   public boolean hasEnded() {
     return switch (this) {
       case RESULT -> true;
-      case MESSAGE, DEAD_LETTER, FOLLOW_UP, SCHEDULE -> false;
+      case MESSAGE, BLOCKED, DEAD_LETTER, FOLLOW_UP, SCHEDULE -> false;
     };
   }
 
   /** Whether operators can list and delete the row. */
   public boolean isVisible() {
     return switch (this) {
-      case MESSAGE, FOLLOW_UP, SCHEDULE -> true;
+      case MESSAGE, BLOCKED, FOLLOW_UP, SCHEDULE -> true;
       case DEAD_LETTER, RESULT -> false;
     };
   }
 
-  /** Whether only time keeps the row from being pending. */
+  /** Whether the row is a message that becomes pending when it is due. */
   public boolean becomesPending() {
     return switch (this) {
-      case MESSAGE -> true;
+      case MESSAGE, BLOCKED -> true;
       case DEAD_LETTER, FOLLOW_UP, SCHEDULE, RESULT -> false;
     };
   }
@@ -45,7 +47,7 @@ public enum RowKind {
   public boolean becomesDeadLetter() {
     return switch (this) {
       case DEAD_LETTER, FOLLOW_UP -> true;
-      case MESSAGE, SCHEDULE, RESULT -> false;
+      case MESSAGE, BLOCKED, SCHEDULE, RESULT -> false;
     };
   }
 
@@ -53,7 +55,7 @@ public enum RowKind {
   public boolean survivesPurge() {
     return switch (this) {
       case SCHEDULE -> true;
-      case MESSAGE, DEAD_LETTER, FOLLOW_UP, RESULT -> false;
+      case MESSAGE, BLOCKED, DEAD_LETTER, FOLLOW_UP, RESULT -> false;
     };
   }
 }

@@ -8,8 +8,9 @@ package dev.vez.domain.message;
  * @param unknownType successive declines by workers that have no handler for its type
  * @param undecodable successive declines by workers that could not decode its payload
  * @param losses how often a worker was lost while it ran the job
+ * @param isSnoozed whether its last delivery has ended with a snooze
  */
-public record Setbacks(int unknownType, int undecodable, int losses) {
+public record Setbacks(int unknownType, int undecodable, int losses, boolean isSnoozed) {
 
   /** Shared by most messages, which saves memory. */
   public static final Setbacks NONE = new Setbacks(0, 0, 0);
@@ -25,6 +26,11 @@ public record Setbacks(int unknownType, int undecodable, int losses) {
 
   /** Counts stop here, so that their sum cannot overflow. */
   private static final int COUNT_MAX = 1_000_000_000;
+
+  /** Creates the counts of a message that is not snoozed. */
+  public Setbacks(int unknownType, int undecodable, int losses) {
+    this(unknownType, undecodable, losses, /* isSnoozed= */ false);
+  }
 
   /** Returns these counts, as {@link #NONE} if all are 0. */
   public static Setbacks of(int unknownType, int undecodable, int losses) {
@@ -50,7 +56,12 @@ public record Setbacks(int unknownType, int undecodable, int losses) {
     return new Setbacks(0, 0, next(losses));
   }
 
-  /** Returns the counts after a handler has snoozed the job, or has paused a shared limit. */
+  /** Returns the counts after a handler has snoozed the job. */
+  public Setbacks snoozed() {
+    return new Setbacks(0, 0, losses, /* isSnoozed= */ true);
+  }
+
+  /** Returns the counts after a handler has paused a shared limit. */
   public Setbacks withoutDeclines() {
     return of(0, 0, losses);
   }

@@ -1,52 +1,52 @@
 package dev.vez.domain.message;
 
 import dev.vez.domain.id.MessageId;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The claim of an unfinished message to its unique key.
  *
  * @param message the message that holds the key
- * @param kind what the message is. Only messages of the same kind can replace or skip each other
- * @param batch the batch of which the message is a member; null for none
+ * @param kind what the message is
+ * @param type its job type; empty for none
  */
-public record UniqueKeyClaim(MessageId message, Kind kind, @Nullable BatchRef batch) {
+public record UniqueKeyClaim(MessageId message, Kind kind, String type) {
 
   /** What can hold a unique key. */
   public enum Kind {
     MESSAGE,
     SCHEDULE,
+    DECLARED_SCHEDULE,
     /** The follow-up of a batch, before or after its release. */
-    BATCH,
-    /** A follow-up that will not run, but whose members have not all ended. */
-    CANCELLED_BATCH
+    BATCH
   }
 
   /** Returns the claim that a new message makes. */
   public static UniqueKeyClaim of(NewMessage message) {
-    return new UniqueKeyClaim(
-        message.id(),
+    return of(
+        message.metadata(),
         switch (message.publication()) {
           case Publication.Message _ -> Kind.MESSAGE;
           case Publication.Schedule _ -> Kind.SCHEDULE;
           case Publication.FollowUp _ -> Kind.BATCH;
-        },
-        message.publication().batch());
+        });
   }
 
-  /** Returns what happens to a new message with the same key. */
-  public OnConflict resolve(NewMessage rival) {
-    return of(rival).kind == kind && isWithinReach(rival)
-        ? rival.publication().onConflict()
-        : OnConflict.FAIL;
+  /** Returns the claim of a message of this kind. */
+  public static UniqueKeyClaim of(MessageMetadata message, Kind kind) {
+    Tracking tracking = message.traits().tracking();
+    return new UniqueKeyClaim(message.id(), kind, tracking == null ? "" : tracking.type());
   }
 
   /**
-   * A member can only skip or replace a member of its own batch. Otherwise, the batch could succeed
-   * without the skipped work, and cancelling the batch would lose the replaced job.
+   * Returns what happens to a new message with the same key. It only skips or replaces a message of
+   * its own kind and job type. The type of a schedule is part of its content, which can change.
    */
-  private boolean isWithinReach(NewMessage rival) {
-    BatchRef joined = rival.publication().batch();
-    return joined == null || joined.equals(batch);
+  public OnConflict resolve(NewMessage rival) {
+    UniqueKeyClaim other = of(rival);
+    OnConflict requested = rival.publication().onConflict();
+    boolean isAnyType = kind == Kind.SCHEDULE || requested == OnConflict.REPLACE_ANY_TYPE;
+    return other.kind == kind && (isAnyType || other.type.equals(type))
+        ? requested
+        : OnConflict.FAIL;
   }
 }

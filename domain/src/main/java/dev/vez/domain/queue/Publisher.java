@@ -14,8 +14,10 @@ import dev.vez.domain.message.NewMessage;
 import dev.vez.domain.message.Place;
 import dev.vez.domain.message.Publication;
 import dev.vez.domain.message.RetryKey;
+import dev.vez.domain.message.Tracking;
 import dev.vez.domain.message.UniqueKeyClaim;
 import dev.vez.domain.queue.lifecycle.BatchMembers;
+import dev.vez.domain.queue.lifecycle.Cancellations;
 import dev.vez.domain.queue.lifecycle.KeyedMessages;
 import dev.vez.domain.queue.lifecycle.Schedules;
 import dev.vez.domain.queue.lifecycle.UniqueKeyClaims;
@@ -27,6 +29,7 @@ import dev.vez.domain.queue.state.TenantLimits;
 import dev.vez.domain.queue.state.TenantStorage;
 import dev.vez.domain.queue.stats.ActivityListener;
 import dev.vez.domain.record.IdempotencyKeyRecord;
+import dev.vez.domain.record.JobDetails;
 import dev.vez.domain.record.PayloadRecord;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -43,6 +46,7 @@ final class Publisher {
   private final IdempotencyKeys idempotencyKeys;
   private final BatchMembers members;
   private final UniqueKeyClaims claims;
+  private final Cancellations cancellations;
 
   Publisher(
       GroupState group,
@@ -51,7 +55,8 @@ final class Publisher {
       Schedules schedules,
       IdempotencyKeys idempotencyKeys,
       BatchMembers members,
-      UniqueKeyClaims claims) {
+      UniqueKeyClaims claims,
+      Cancellations cancellations) {
     this.group = group;
     this.waiting = waiting;
     this.keyedMessages = keyedMessages;
@@ -59,6 +64,7 @@ final class Publisher {
     this.idempotencyKeys = idempotencyKeys;
     this.members = members;
     this.claims = claims;
+    this.cancellations = cancellations;
   }
 
   PublishMessages.Outcome publish(PublishMessages command) {
@@ -86,19 +92,23 @@ final class Publisher {
               ? decide(queue, message, command)
               : new MessageOutcome.RetriedRequest(first);
       if (MessageOutcome.isStored(outcome)) {
-        put(queue, message);
-        boolean isNewPage = accepted != null && accepted.add(i, message.id());
+        MessageId id = put(queue, message);
+        boolean isNewPage = accepted != null && accepted.add(i, id);
         if (command.isBound()) {
           countKeys(queue, message, isNewPage ? accepted : null);
           if (message.publication() instanceof Publication.Schedule) {
             queue.flowFor(message.tenant()).limits.markBoundSchedule();
           }
         }
-      } else if (outcome instanceof MessageOutcome.Skipped(var holder)
-          && storesKey(message, outcome)) {
-        idempotencyKeys.add(queue, message.idempotencyKey(), holder, group.entry.nextPosition());
-        if (command.isBound()) {
-          countKeys(queue, message, /* page= */ null);
+      } else if (outcome instanceof MessageOutcome.Skipped(var holder)) {
+        // A retry must not count a member twice.
+        boolean isNewPage =
+            keyedMessages.skip(queue, message) && accepted != null && accepted.add(i, holder);
+        if (storesKey(message, outcome)) {
+          idempotencyKeys.add(queue, message.idempotencyKey(), holder, group.entry.nextPosition());
+        }
+        if (command.isBound() && (isNewPage || storesKey(message, outcome))) {
+          countKeys(queue, message, isNewPage ? accepted : null);
         }
       }
       if (outcomes == null && !(outcome instanceof MessageOutcome.Accepted)) {
@@ -118,20 +128,28 @@ final class Publisher {
     IdempotencyKeyRecord first = idempotencyKeys.findOriginal(queue, message);
     if (first != null) {
       return new MessageOutcome.DuplicateKey(
-          first.message(), !uniqueKey.isEmpty() && claims.misses(queue, uniqueKey, first));
+          first.message(), message.tracking() != null && claims.isUntracked(queue, first));
     }
     BatchRef batch = message.publication().batch();
     if (batch != null && !members.isOpen(batch)) {
       return new MessageOutcome.BatchClosed();
     }
+    if (message.publication() instanceof Publication.FollowUp
+        && members.depthOf(batch) >= JobDetails.Batch.DEPTH_MAX) {
+      return new MessageOutcome.TooDeep();
+    }
     MessageOutcome outcome = resolve(claims.find(queue, uniqueKey), message);
     boolean isStored = MessageOutcome.isStored(outcome);
-    if (!isStored && !(command.isBound() && storesKey(message, outcome))) {
+    boolean keepsOutcome = message.publication().keepMillis() > 0;
+    boolean leavesRecord =
+        storesKey(message, outcome)
+            || (outcome instanceof MessageOutcome.Skipped && (keepsOutcome || batch != null));
+    if (!isStored && !(command.isBound() && leavesRecord)) {
       return outcome;
     }
     MessageOutcome full = isStored ? refuseAtFullBacklog(queue, message, command.isBound()) : null;
     if (full == null && command.isBound()) {
-      full = TenantStorage.checkRecords(queue, message.tenant(), isStored && keepsOutcome(message));
+      full = TenantStorage.checkRecords(queue, message.tenant(), keepsOutcome);
     }
     if (full != null) {
       return full;
@@ -147,16 +165,21 @@ final class Publisher {
       return MessageOutcome.Accepted.INSTANCE;
     }
     return switch (claim.resolve(message)) {
-      case FAIL -> new MessageOutcome.Conflict(claim, UniqueKeyClaim.of(message).kind());
+      case FAIL -> new MessageOutcome.Conflict(claim, UniqueKeyClaim.of(message));
       case SKIP -> new MessageOutcome.Skipped(claim.message());
-      case REPLACE -> new MessageOutcome.Replaced();
+      case REPLACE, REPLACE_ANY_TYPE ->
+          claim.kind() == UniqueKeyClaim.Kind.SCHEDULE
+              ? new MessageOutcome.Updated(claim.message())
+              : new MessageOutcome.Replaced();
     };
   }
 
   CloseBatch.Outcome close(CloseBatch command) {
     BatchRef batch = command.batch();
     if (command.isCancelled()) {
-      keyedMessages.cancelBatch(batch);
+      if (members.matchesKey(batch)) {
+        cancellations.cancel(batch);
+      }
       return new CloseBatch.Closed();
     }
     MessageQueue queue = group.queue(batch.queue());
@@ -171,7 +194,8 @@ final class Publisher {
       idempotencyKeys.putPage(
           queue, receipt, null, List.of(batch.id()), CloseBatch.RETRY_WINDOW_MILLIS);
     }
-    return members.isActive(batch) || idempotencyKeys.find(queue, receipt) != null
+    return (members.matchesKey(batch) && members.isActive(batch))
+            || idempotencyKeys.find(queue, receipt) != null
         ? new CloseBatch.Closed()
         : new CloseBatch.Aborted();
   }
@@ -196,14 +220,6 @@ final class Publisher {
                 && keyedMessages.isWaiting(queue, message.publication().uniqueKey(), tenant))
         ? null
         : full;
-  }
-
-  private static boolean keepsOutcome(NewMessage message) {
-    return switch (message.publication()) {
-      case Publication.Message options -> options.keepMillis() > 0;
-      case Publication.FollowUp followUp -> followUp.keepMillis() > 0;
-      case Publication.Schedule _ -> false;
-    };
   }
 
   /** Whether a message leaves its idempotency key, if it has one. */
@@ -239,26 +255,33 @@ final class Publisher {
     }
   }
 
-  /** Stores a message that was accepted. */
-  void put(MessageQueue queue, NewMessage message) {
+  /** Stores a message that was accepted, and returns its ID, or that of the schedule it changes. */
+  MessageId put(MessageQueue queue, NewMessage message) {
     Flow flow = queue.flowFor(message.tenant());
     MessagePosition position = group.entry.nextPosition();
-    MessageMetadata info = message.metadata().publishedAt(position, XxHash64.of(message.payload()));
+    Tracking tracking = message.tracking();
+    MessageMetadata info =
+        (tracking == null ? message : message.with(tracking))
+            .metadata()
+            .publishedAt(position, XxHash64.of(message.payload()));
     group.changes.putPayload(
         queue.sum, new PayloadRecord(queue.id, position, message.payload()), info.payloadHash());
 
+    MessageId id = message.id();
     switch (message.publication()) {
-      case Publication.Message options when options.isPlain() -> {
+      case Publication.Message options when tracking == null && options.isPlain() -> {
         flow.turns.setWeight(info.weight());
         waiting.put(flow, Place.PENDING, position, info);
       }
       case Publication.Message options -> keyedMessages.publish(flow, info, options);
       case Publication.FollowUp followUp -> keyedMessages.publish(flow, info, followUp);
-      case Publication.Schedule schedule -> schedules.publish(flow, info, schedule);
+      case Publication.Schedule schedule ->
+          id = schedules.publish(flow, info, schedule, message.payload());
     }
     if (!message.idempotencyKey().isEmpty()) {
-      idempotencyKeys.add(queue, message.idempotencyKey(), message.id(), position);
+      idempotencyKeys.add(queue, message.idempotencyKey(), id, position);
     }
     group.report(ActivityListener.Event.PUBLISHED, flow, "");
+    return id;
   }
 }

@@ -4,17 +4,21 @@ import dev.vez.domain.command.AckAndPublish;
 import dev.vez.domain.command.CommandOutcome;
 import dev.vez.domain.command.PublishMessages;
 import dev.vez.domain.id.MessageId;
+import dev.vez.domain.id.QueueId;
 import dev.vez.domain.message.BatchRef;
+import dev.vez.domain.message.MessageTraits;
 import dev.vez.domain.message.NewMessage;
 import dev.vez.domain.message.Publication;
 import dev.vez.domain.message.UniqueKeyClaim;
 import dev.vez.domain.queue.lifecycle.BatchMembers;
+import dev.vez.domain.queue.lifecycle.KeyedMessages;
 import dev.vez.domain.queue.lifecycle.Settlements;
 import dev.vez.domain.queue.lifecycle.UniqueKeyClaims;
 import dev.vez.domain.queue.lifecycle.WaitingMessage;
 import dev.vez.domain.queue.state.GroupState;
 import dev.vez.domain.queue.state.Lease;
 import dev.vez.domain.queue.state.MessageQueue;
+import dev.vez.domain.record.JobDetails;
 import dev.vez.domain.record.LeaseRecord;
 import dev.vez.domain.record.RecordKey;
 import java.util.LinkedHashMap;
@@ -32,18 +36,21 @@ final class PublishingAcks {
   private final Publisher publisher;
   private final BatchMembers members;
   private final UniqueKeyClaims claims;
+  private final KeyedMessages keyedMessages;
 
   PublishingAcks(
       GroupState group,
       Settlements settlements,
       Publisher publisher,
       BatchMembers members,
-      UniqueKeyClaims claims) {
+      UniqueKeyClaims claims,
+      KeyedMessages keyedMessages) {
     this.group = group;
     this.settlements = settlements;
     this.publisher = publisher;
     this.members = members;
     this.claims = claims;
+    this.keyedMessages = keyedMessages;
   }
 
   AckAndPublish.Outcome run(AckAndPublish command) {
@@ -58,11 +65,10 @@ final class PublishingAcks {
     if (!lease.matches(command.message().lease())) {
       return new CommandOutcome.LeaseLost(lease.id);
     }
-    if (isCancelled(lease) || renewsLostKey(lease, command)) {
-      settlements.drop(lease, command.report());
-      return new AckAndPublish.Dropped();
-    }
-    return publishAfter(() -> settlements.ack(lease, command.report()), command);
+    return publishAfter(
+        () -> settlements.ack(lease, command.report()),
+        new Plan(command, lease.message().traits(), lease.isLast()),
+        lease.fate() == LeaseRecord.Fate.CANCELLED);
   }
 
   private AckAndPublish.Outcome runLate(AckAndPublish command) {
@@ -71,77 +77,144 @@ final class PublishingAcks {
     if (job == null) {
       return new CommandOutcome.LeaseNotFound();
     }
-    return job.isCancelledWithTenant()
-        ? new AckAndPublish.Dropped()
-        : publishAfter(() -> settlements.ack(job, command.report().result()), command);
+    return publishAfter(
+        () -> settlements.ack(job, command.report().result()),
+        new Plan(command, job.message().traits(), /* isReplaced= */ false),
+        job.isCancelledWithTenant());
   }
 
-  /** Runs the ack and publishes its messages, or does neither. */
-  private AckAndPublish.Outcome publishAfter(Runnable ack, AckAndPublish command) {
-    SequencedSet<MessageId> skipped = new LinkedHashSet<>();
-    AckAndPublish.Outcome refusal = refusal(command.publish());
+  /**
+   * Runs the ack and publishes its messages, or does neither. A cancelled job succeeds, but must
+   * not continue its chain, or the chain could not be stopped.
+   */
+  private AckAndPublish.Outcome publishAfter(Runnable ack, Plan plan, boolean isCancelled) {
+    if (isCancelled) {
+      ack.run();
+      return new AckAndPublish.Suppressed();
+    }
+    AckAndPublish.Outcome refusal = refusal(plan.command.publish());
     if (refusal == null) {
-      refusal = findConflict(command, skipped);
+      refusal = plan.decide();
     }
     if (refusal != null) {
       return refusal;
     }
     ack.run();
-    command.publish().forEach(each -> publish(each, skipped));
-    return new AckAndPublish.Published(List.copyOf(skipped));
+    plan.execute();
+    return new AckAndPublish.Published(List.copyOf(plan.skipped));
   }
 
-  /**
-   * Returns the first conflict with a stored message or an earlier one of the ack, or null.
-   *
-   * @param skipped receives the messages that must not be stored
-   */
-  private AckAndPublish.@Nullable Conflict findConflict(
-      AckAndPublish command, SequencedSet<MessageId> skipped) {
-    Map<RecordKey.OfUniqueKey, UniqueKeyClaim> added = new LinkedHashMap<>();
-    for (PublishMessages each : command.publish()) {
-      for (NewMessage message : each.messages()) {
-        BatchRef batch = message.publication().batch();
-        var key = new RecordKey.OfUniqueKey(each.queue(), message.publication().uniqueKey());
-        // A member that will never run must not replace another message.
-        if (batch != null && (skipped.contains(batch.id()) || members.isCancelled(batch))) {
+  /** What happens to each message of one ack. */
+  private final class Plan {
+    private final AckAndPublish command;
+    private final MessageTraits job;
+    private final boolean isReplaced;
+
+    /** The messages that are not stored. */
+    private final SequencedSet<MessageId> skipped = new LinkedHashSet<>();
+
+    /** Those of them whose request the holder of their key takes over. */
+    private final SequencedSet<MessageId> merged = new LinkedHashSet<>();
+
+    private final Map<RecordKey.OfUniqueKey, UniqueKeyClaim> claimed = new LinkedHashMap<>();
+
+    /** The depths of the batches that the ack opens, by follow-up. */
+    private final Map<MessageId, Integer> opened = new LinkedHashMap<>();
+
+    Plan(AckAndPublish command, MessageTraits job, boolean isReplaced) {
+      this.command = command;
+      this.job = job;
+      this.isReplaced = isReplaced;
+    }
+
+    /** Returns why the ack is rejected, or null. Changes nothing. */
+    AckAndPublish.@Nullable Outcome decide() {
+      for (PublishMessages each : command.publish()) {
+        for (NewMessage message : each.messages()) {
+          AckAndPublish.Outcome refusal = decide(each.queue(), message);
+          if (refusal != null) {
+            return refusal;
+          }
+        }
+      }
+      return null;
+    }
+
+    private AckAndPublish.@Nullable Outcome decide(QueueId queue, NewMessage message) {
+      BatchRef batch = outlivesBatch(message) ? job.cancelledWith() : message.publication().batch();
+      var key = new RecordKey.OfUniqueKey(queue, message.publication().uniqueKey());
+      // A member that will never run must not replace another message.
+      if ((batch != null && !opened.containsKey(batch.id()) && !members.isActive(batch))
+          || isTakenByNewerJob(key)) {
+        skipped.add(message.id());
+        return null;
+      }
+      switch (Publisher.resolve(
+          claimed.containsKey(key) ? claimed.get(key) : claimOfOthers(key), message)) {
+        case PublishMessages.MessageOutcome.Conflict(var held, var rejected) -> {
+          return new AckAndPublish.Conflict(held, rejected);
+        }
+        case PublishMessages.MessageOutcome.Skipped _ -> {
           skipped.add(message.id());
-        } else if (!key.uniqueKey().isEmpty()) {
-          UniqueKeyClaim claim =
-              added.containsKey(key) ? added.get(key) : claimOfOthers(key, command);
-          PublishMessages.MessageOutcome outcome = Publisher.resolve(claim, message);
-          if (outcome instanceof PublishMessages.MessageOutcome.Conflict(var held, var rejected)) {
-            return new AckAndPublish.Conflict(held, rejected);
-          } else if (outcome instanceof PublishMessages.MessageOutcome.Skipped) {
-            skipped.add(message.id());
-          } else {
-            added.put(key, UniqueKeyClaim.of(message));
+          merged.add(message.id());
+          return null;
+        }
+        default -> {}
+      }
+      if (!key.uniqueKey().isEmpty()) {
+        claimed.put(key, UniqueKeyClaim.of(message));
+      }
+      if (message.publication() instanceof Publication.FollowUp) {
+        int depth =
+            1 + (batch == null ? 0 : opened.getOrDefault(batch.id(), members.depthOf(batch)));
+        opened.put(message.id(), depth);
+        return depth > JobDetails.Batch.DEPTH_MAX ? new AckAndPublish.TooDeep() : null;
+      }
+      return null;
+    }
+
+    /** A replaced job must not take its unique key back. */
+    private boolean isTakenByNewerJob(RecordKey.OfUniqueKey key) {
+      return isReplaced
+          && key.equals(new RecordKey.OfUniqueKey(command.queue(), job.uniqueKey()))
+          && claimOfOthers(key) != null;
+    }
+
+    /** The ack frees the job's own key. */
+    private @Nullable UniqueKeyClaim claimOfOthers(RecordKey.OfUniqueKey key) {
+      UniqueKeyClaim claim = claims.find(group.existingQueue(key.queue()), key.uniqueKey());
+      return claim == null || claim.message().equals(command.message().id()) ? null : claim;
+    }
+
+    /** If a job outlives its batch, so do its next steps. */
+    private boolean outlivesBatch(NewMessage message) {
+      return job.outlivesBatch() && Objects.equals(job.batch(), message.publication().batch());
+    }
+
+    void execute() {
+      for (PublishMessages each : command.publish()) {
+        MessageQueue target = group.existingQueue(each.queue());
+        for (NewMessage message : each.messages()) {
+          NewMessage step =
+              outlivesBatch(message)
+                  ? message.with(
+                      message
+                          .metadata()
+                          .traits()
+                          .withBatch(job.batch())
+                          .withGuarantees(0, 0, job.cancelledWith()))
+                  : message;
+          if (merged.contains(step.id())) {
+            keyedMessages.skip(target, step);
+          } else if (!skipped.contains(step.id())) {
+            publisher.put(target, step);
+            if (step.publication() instanceof Publication.FollowUp followUp) {
+              members.close(new BatchRef(target.id, followUp.uniqueKey(), step.id()));
+            }
           }
         }
       }
     }
-    return null;
-  }
-
-  /** The ack frees the job's own key. */
-  private @Nullable UniqueKeyClaim claimOfOthers(RecordKey.OfUniqueKey key, AckAndPublish command) {
-    UniqueKeyClaim claim = claims.find(group.existingQueue(key.queue()), key.uniqueKey());
-    return claim == null || claim.message().equals(command.message().id()) ? null : claim;
-  }
-
-  /** A cancelled job must not continue its chain, or the chain could not be stopped. */
-  private static boolean isCancelled(Lease lease) {
-    return lease.fate() == LeaseRecord.Fate.CANCELLED;
-  }
-
-  /** Whether a replaced job would take its unique key back from the newer message. */
-  private static boolean renewsLostKey(Lease lease, AckAndPublish command) {
-    return lease.fate() == LeaseRecord.Fate.REPLACED
-        && command.publish().stream()
-            .filter(each -> each.queue().equals(command.queue()))
-            .flatMap(each -> each.messages().stream())
-            .anyMatch(
-                each -> each.publication().uniqueKey().equals(lease.message.traits().uniqueKey()));
   }
 
   private AckAndPublish.@Nullable Refused refusal(List<PublishMessages> publish) {
@@ -156,18 +229,5 @@ final class PublishingAcks {
       }
     }
     return null;
-  }
-
-  private void publish(PublishMessages command, SequencedSet<MessageId> skipped) {
-    MessageQueue target = Objects.requireNonNull(group.queue(command.queue()));
-    for (NewMessage message : command.messages()) {
-      if (skipped.contains(message.id())) {
-        continue;
-      }
-      publisher.put(target, message);
-      if (message.publication() instanceof Publication.FollowUp followUp) {
-        members.close(new BatchRef(target.id, followUp.uniqueKey(), message.id()));
-      }
-    }
   }
 }

@@ -7,6 +7,7 @@ import dev.vez.domain.id.LeaseId;
 import dev.vez.domain.id.MessageId;
 import dev.vez.domain.id.QueueId;
 import dev.vez.domain.message.DelayedKind;
+import dev.vez.domain.message.JobRef;
 import dev.vez.domain.message.MessageCursor;
 import dev.vez.domain.message.MessageMetadata;
 import dev.vez.domain.message.MessageState;
@@ -239,12 +240,12 @@ public final class QueueQueries {
   }
 
   /**
-   * Returns the status of the newest message with a unique key; empty if the queue does not exist.
+   * Returns the status of a tracked job; empty if the queue does not exist.
    *
    * @param nowMicros the current log time
    */
-  public Optional<JobStatus> status(QueueId id, String uniqueKey, long nowMicros) {
-    return queue(id).map(queue -> parts.jobStatuses.read(queue, uniqueKey, nowMicros));
+  public Optional<JobStatus> status(QueueId id, JobRef job, long nowMicros) {
+    return queue(id).map(queue -> parts.jobStatuses.read(queue, job, nowMicros));
   }
 
   /**

@@ -216,6 +216,8 @@ public class QueueStateMachine implements StateMachine {
 
   /** Returns whether a message has become ready for dispatch. */
   private boolean promoteReady() {
+    parts.keyLocks.unblock();
+    parts.schedules.continueCatchingUp();
     boolean isAny = parts.followUps.releaseComplete();
     isAny |= parts.lanes.advance();
     return isAny;
@@ -274,6 +276,7 @@ public class QueueStateMachine implements StateMachine {
     // A recovered node does not know when the catalogue was last changed. From now on, all nodes
     // have the same index again.
     parts.catalogueIndex = group.entry.index();
+    group.onNewLeader();
     group
         .queues()
         .forEach(queue -> parts.consumers.closeAll(queue, CloseConsumer.Reason.LEADER_CHANGED));
@@ -303,7 +306,7 @@ public class QueueStateMachine implements StateMachine {
       case StartSweep c -> startSweep(c);
       case PauseDeliveries c -> parts.lanes.pause(c);
       case PauseRedrive c -> parts.sweeps.pause(c);
-      case CancelMessages c -> parts.keyedMessages.cancel(c);
+      case CancelMessages c -> parts.cancellations.cancel(c);
       case ChangeMessage c -> parts.messageChanges.apply(c);
       case ChangeBatch c -> parts.batchChanges.apply(c);
       case ChangeSchedule c -> parts.schedules.change(c);

@@ -10,20 +10,24 @@ import dev.vez.domain.queue.lease.LeaseRegistry;
 import dev.vez.domain.queue.lease.WorkerTime;
 import dev.vez.domain.queue.lifecycle.BatchChanges;
 import dev.vez.domain.queue.lifecycle.BatchMembers;
+import dev.vez.domain.queue.lifecycle.Cancellations;
 import dev.vez.domain.queue.lifecycle.DeadLetters;
 import dev.vez.domain.queue.lifecycle.DelayedMessages;
 import dev.vez.domain.queue.lifecycle.EndedMessages;
 import dev.vez.domain.queue.lifecycle.FailedDeliveries;
 import dev.vez.domain.queue.lifecycle.FollowUps;
+import dev.vez.domain.queue.lifecycle.JobIndex;
 import dev.vez.domain.queue.lifecycle.JobResults;
 import dev.vez.domain.queue.lifecycle.JobStatusReader;
+import dev.vez.domain.queue.lifecycle.KeyLocks;
 import dev.vez.domain.queue.lifecycle.KeyedMessages;
 import dev.vez.domain.queue.lifecycle.LeaseExpiry;
 import dev.vez.domain.queue.lifecycle.MessageChanges;
+import dev.vez.domain.queue.lifecycle.RunContents;
+import dev.vez.domain.queue.lifecycle.ScheduleRegistry;
 import dev.vez.domain.queue.lifecycle.Schedules;
 import dev.vez.domain.queue.lifecycle.Settlements;
 import dev.vez.domain.queue.lifecycle.UniqueKeyClaims;
-import dev.vez.domain.queue.lifecycle.UniqueKeyIndex;
 import dev.vez.domain.queue.lifecycle.WaitingMessages;
 import dev.vez.domain.queue.limit.LimitTable;
 import dev.vez.domain.queue.limit.ParkedFlows;
@@ -58,7 +62,10 @@ final class QueueStateMachineParts {
   final WaitingMessages waiting;
   final DeadLetters deadLetters;
   final DelayedMessages delayedMessages;
-  final KeyedMessages keyedMessages;
+  final Cancellations cancellations;
+  final KeyLocks keyLocks;
+  final ScheduleRegistry scheduleRegistry;
+
   final Schedules schedules;
   final JobStatusReader jobStatuses;
   final FailedDeliveries failedDeliveries;
@@ -90,23 +97,36 @@ final class QueueStateMachineParts {
     parkedFlows = new ParkedFlows(group);
     Backlog backlog = new Backlog(group, messageCache, throttler);
     lanes = new Lanes(group, backlog);
-    UniqueKeyIndex uniqueKeys = new UniqueKeyIndex(group);
-    JobResults results = new JobResults(group, uniqueKeys);
+    JobIndex jobs = new JobIndex(group);
+    scheduleRegistry = new ScheduleRegistry(group);
+    JobResults results = new JobResults(group, jobs);
     leases = new LeaseRegistry(group, backlog, lanes, throttler, workerTime, results::progressOf);
 
-    batchMembers = new BatchMembers(group, uniqueKeys);
-    endedMessages = new EndedMessages(group, uniqueKeys, results, batchMembers);
-    waiting = new WaitingMessages(group, backlog, lanes, uniqueKeys, endedMessages, batchMembers);
-    UniqueKeyClaims claims = new UniqueKeyClaims(group, uniqueKeys, waiting, batchMembers);
-    deadLetters = new DeadLetters(group, waiting, endedMessages, claims);
-    followUps = new FollowUps(group, uniqueKeys, batchMembers, waiting, deadLetters, endedMessages);
-    keyedMessages =
-        new KeyedMessages(group, waiting, uniqueKeys, endedMessages, leases, batchMembers, claims);
-    schedules = new Schedules(group, waiting, uniqueKeys, endedMessages, keyedMessages);
-    jobStatuses = new JobStatusReader(group, uniqueKeys, waiting);
+    batchMembers = new BatchMembers(group, jobs);
+    endedMessages = new EndedMessages(group, lanes, jobs, scheduleRegistry, results, batchMembers);
+    waiting = new WaitingMessages(group, backlog, lanes, jobs, endedMessages, batchMembers);
+    UniqueKeyClaims claims = new UniqueKeyClaims(group, jobs, waiting, endedMessages);
+    deadLetters = new DeadLetters(group, waiting, endedMessages, claims, jobs);
+    followUps = new FollowUps(group, jobs, batchMembers, waiting, deadLetters, endedMessages);
+    KeyedMessages keyedMessages =
+        new KeyedMessages(group, waiting, jobs, endedMessages, batchMembers);
+    keyLocks = new KeyLocks(group, backlog, lanes, waiting, jobs, leases);
+    cancellations = new Cancellations(group, waiting, jobs, leases);
+    RunContents runContents = new RunContents(group, waiting, endedMessages);
+    schedules =
+        new Schedules(
+            group, waiting, jobs, endedMessages, keyedMessages, scheduleRegistry, runContents);
+    jobStatuses = new JobStatusReader(group, jobs, waiting);
     delayedMessages =
         new DelayedMessages(
-            group, backlog, waiting, deadLetters, endedMessages, schedules, followUps);
+            group,
+            backlog,
+            waiting,
+            deadLetters,
+            endedMessages,
+            schedules,
+            followUps,
+            batchMembers);
 
     failedDeliveries =
         new FailedDeliveries(group, leases, limitTable, waiting, deadLetters, endedMessages);
@@ -117,18 +137,26 @@ final class QueueStateMachineParts {
     idempotencyKeys = new IdempotencyKeys(group);
     publisher =
         new Publisher(
-            group, waiting, keyedMessages, schedules, idempotencyKeys, batchMembers, claims);
-    publishingAcks = new PublishingAcks(group, settlements, publisher, batchMembers, claims);
+            group,
+            waiting,
+            keyedMessages,
+            schedules,
+            idempotencyKeys,
+            batchMembers,
+            claims,
+            cancellations);
+    publishingAcks =
+        new PublishingAcks(group, settlements, publisher, batchMembers, claims, keyedMessages);
     consumers = new ConsumerRegistry(group, settlements);
     roundRobin =
-        new DeficitRoundRobin(group, backlog, lanes, waiting, leases, throttler, workerTime);
+        new DeficitRoundRobin(
+            group, backlog, lanes, waiting, keyLocks, runContents, leases, throttler, workerTime);
     messageBrowser = new MessageBrowser(group);
     sweeps = new Sweeps(group, messageBrowser, waiting, deadLetters, leases, settlements);
-    batchChanges =
-        new BatchChanges(group, waiting, claims, batchMembers, followUps, keyedMessages, results);
-    messageChanges =
-        new MessageChanges(group, waiting, deadLetters, claims, keyedMessages, batchChanges);
-    scheduleDeclarations = new ScheduleDeclarations(group, publisher, schedules, claims);
+    batchChanges = new BatchChanges(group, waiting, batchMembers, followUps);
+    messageChanges = new MessageChanges(group, waiting, deadLetters, cancellations);
+    scheduleDeclarations =
+        new ScheduleDeclarations(group, publisher, schedules, claims, scheduleRegistry);
     eraser = new TenantEraser(this);
     catalogue =
         new Catalogue(

@@ -155,7 +155,7 @@ final class TenantEraser {
       parts.waiting.end(row, Ending.ERASED);
     }
     if (view.kind() == RowKind.SCHEDULE) {
-      parts.scheduleDeclarations.forget(queue, view.message().traits().uniqueKey()::equals);
+      parts.scheduleRegistry.forget(queue.id, view.message().traits().uniqueKey()::equals);
     }
     group.activeErasure.found(1);
   }
@@ -182,7 +182,7 @@ final class TenantEraser {
   private @Nullable MessageCursor eraseKeys(MessageQueue queue, long fromMicros) {
     String tenant = erasure().tenant();
     if (fromMicros == 0) {
-      parts.scheduleDeclarations.forget(queue, key -> RequestedTenantParser.ownsKey(tenant, key));
+      parts.scheduleRegistry.forget(queue.id, key -> RequestedTenantParser.ownsKey(tenant, key));
     }
     IdempotencyKeys.Erased erased =
         parts.idempotencyKeys.erase(queue, tenant, fromMicros, rowsLeft);

@@ -1,7 +1,9 @@
 package dev.vez.domain.record;
 
 import dev.vez.domain.config.RateLimit;
+import dev.vez.domain.id.MessageId;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A flow's state with respect to limits.
@@ -26,6 +28,7 @@ import java.util.List;
  *     keys have stored while the tenant had a backlog limit
  * @param hasBoundSchedules whether a bound API key has stored a schedule since the flow was
  *     created, or a script has moved one here from such a flow
+ * @param pausedBy as in {@link LaneRecord}
  */
 public record FlowLimits(
     List<String> needed,
@@ -39,11 +42,12 @@ public record FlowLimits(
     long keptUntilMicros,
     long requestedUntilMicros,
     ExpiringCount dedupKeys,
-    boolean hasBoundSchedules) {
+    boolean hasBoundSchedules,
+    @Nullable MessageId pausedBy) {
 
   /** No limit has affected the flow. */
   public static final FlowLimits NONE =
-      new FlowLimits(List.of(), 0, false, 0, 0, 0, 0, 0, 0, 0, ExpiringCount.NONE, false);
+      new FlowLimits(List.of(), 0, false, 0, 0, 0, 0, 0, 0, 0, ExpiringCount.NONE, false, null);
 
   public FlowLimits {
     needed = List.copyOf(needed);

@@ -1,5 +1,6 @@
 package dev.vez.domain.record;
 
+import dev.vez.domain.id.MessageId;
 import dev.vez.domain.id.MessagePosition;
 import dev.vez.domain.id.QueueId;
 import org.jspecify.annotations.Nullable;
@@ -18,6 +19,7 @@ import org.jspecify.annotations.Nullable;
  * @param timerMicros time of its {@link LaneTimerRecord}, 0 if it has none
  * @param requestedUntilMicros end of the part of the pause that a caller, worker or script has
  *     requested. The rest is a retry delay with {@code keep_order}
+ * @param pausedBy the message for which the rest of the pause waits; null if there is no rest
  */
 public record LaneRecord(
     QueueId queue,
@@ -30,7 +32,8 @@ public record LaneRecord(
     long pausedUntilMicros,
     @Nullable Tokens tokens,
     long timerMicros,
-    long requestedUntilMicros)
+    long requestedUntilMicros,
+    @Nullable MessageId pausedBy)
     implements StateRecord {
 
   /** The positions of the message that a lane has in the flow of its tenant. */
@@ -41,7 +44,8 @@ public record LaneRecord(
 
   /** Returns the state of a lane that has no record. */
   public static LaneRecord empty(QueueId queue, String tenant, String lane) {
-    return new LaneRecord(queue, tenant, lane, 0, 0, MessagePosition.NONE, null, 0, null, 0, 0);
+    return new LaneRecord(
+        queue, tenant, lane, 0, 0, MessagePosition.NONE, null, 0, null, 0, 0, null);
   }
 
   @Override

@@ -1,5 +1,6 @@
 package dev.vez.domain.record;
 
+import dev.vez.domain.id.MessageId;
 import dev.vez.domain.id.MessagePosition;
 import dev.vez.domain.id.QueueId;
 import dev.vez.domain.message.Bytes;
@@ -47,11 +48,19 @@ public interface StateReader {
       long untilMicros,
       int limit);
 
+  /** Returns the record of a tracked job, if it is unfinished or its outcome is kept. */
+  Optional<JobRecord> readJob(QueueId queue, MessageId id);
+
   /** Returns the record of a unique key, if a message has it. */
   Optional<UniqueKeyRecord> readUniqueKey(QueueId queue, String uniqueKey);
 
-  /** Returns the last declaration of a queue's schedules, unless it was empty. */
-  Optional<DeclaredSchedulesRecord> readDeclaredSchedules(QueueId queue);
+  /** Returns the record of the job to which a unique key leads, if any. */
+  default Optional<JobRecord> readNewestJob(QueueId queue, String uniqueKey) {
+    return readUniqueKey(queue, uniqueKey).flatMap(key -> readJob(queue, key.newest()));
+  }
+
+  /** Returns what a queue remembers about its schedules, if anything. */
+  Optional<SchedulesRecord> readSchedules(QueueId queue);
 
   /**
    * Returns at most {@code limit} flows of a queue, ordered by tenant. If {@code afterTenant} is

@@ -19,6 +19,7 @@ import org.jspecify.annotations.Nullable;
  * @param changed number of messages that it has changed, moved or removed
  * @param isFinished whether it has ended
  * @param startMicros log time in microseconds at which it started
+ * @param left number of dead letters that a redrive has left, because their unique keys were held
  */
 public record Sweep(
     SweepTask task,
@@ -28,11 +29,12 @@ public record Sweep(
     long nextMicros,
     long changed,
     boolean isFinished,
-    long startMicros) {
+    long startMicros,
+    long left) {
 
   /** Creates a sweep that has not examined any message. */
   public Sweep(SweepTask task, SweepId id, MessageState state, long startMicros) {
-    this(task, id, state, MessageCursor.START, startMicros, 0, false, startMicros);
+    this(task, id, state, MessageCursor.START, startMicros, 0, false, startMicros, 0);
   }
 
   /** Whether it is in progress. */
@@ -62,18 +64,39 @@ public record Sweep(
   /** Returns a copy that has changed more messages and continues elsewhere. */
   public Sweep advanced(MessageCursor newNext, long newlyChanged) {
     return new Sweep(
-        task, id, state, newNext, nextMicros, changed + newlyChanged, isFinished, startMicros);
+        task,
+        id,
+        state,
+        newNext,
+        nextMicros,
+        changed + newlyChanged,
+        isFinished,
+        startMicros,
+        left);
+  }
+
+  /** Returns a copy that has left one more dead letter. */
+  public Sweep leavingOne() {
+    return new Sweep(task, id, state, next, nextMicros, changed, isFinished, startMicros, left + 1);
   }
 
   /** Returns a copy that continues with the first message of another state. */
   public Sweep continuedWith(MessageState newState) {
     return new Sweep(
-        task, id, newState, MessageCursor.START, nextMicros, changed, isFinished, startMicros);
+        task,
+        id,
+        newState,
+        MessageCursor.START,
+        nextMicros,
+        changed,
+        isFinished,
+        startMicros,
+        left);
   }
 
   /** Returns a copy that does not continue before this log time in microseconds. */
   public Sweep restingUntil(long micros) {
-    return new Sweep(task, id, state, next, micros, changed, isFinished, startMicros);
+    return new Sweep(task, id, state, next, micros, changed, isFinished, startMicros, left);
   }
 
   /** Returns a copy that has finished, without what only a running sweep needs. */
@@ -86,6 +109,7 @@ public record Sweep(
         nextMicros,
         changed,
         true,
-        startMicros);
+        startMicros,
+        left);
   }
 }

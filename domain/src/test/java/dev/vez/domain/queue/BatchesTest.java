@@ -33,6 +33,7 @@ import dev.vez.domain.message.WorkReport;
 import dev.vez.domain.record.DelayedMessageRecord;
 import dev.vez.domain.record.FailureHistoryRecord;
 import dev.vez.domain.record.FlowRecord;
+import dev.vez.domain.record.JobRecord;
 import dev.vez.domain.record.LaneMessageRecord;
 import dev.vez.domain.record.Mutation;
 import dev.vez.domain.record.PayloadRecord;
@@ -73,7 +74,7 @@ class BatchesTest {
             member(batch),
             member(batch),
             member(batch, new Publication.Message(0, 0, "m", 0))));
-    group.apply(new CancelMessages(ROWS, List.of("m")));
+    group.apply(CancelMessages.ofKeys(ROWS, List.of("m")));
     List<Deliver> jobs = take(ROWS, 3);
     group.apply(
         ack(jobs.get(0)),
@@ -116,7 +117,7 @@ class BatchesTest {
         group.apply(to(ROWS, member(batch), member(batch)), to(ROWS, member(batch)));
 
     assertThat(applied.mutations())
-        .filteredOn(it -> it instanceof Mutation.Put(UniqueKeyRecord _, _))
+        .filteredOn(it -> it instanceof Mutation.Put(JobRecord _, _))
         .hasSize(1);
   }
 
@@ -138,11 +139,12 @@ class BatchesTest {
   void shouldNotLetAnOldBatchTouchANewOneWithTheSameKey() {
     BatchRef old = open("b");
     group.apply(to(ROWS, member(old)));
+    Deliver running = take(ROWS, 1).getFirst();
     group.apply(purge(QUEUE));
     group.apply(new Tick());
     BatchRef current = open("b");
 
-    group.apply(ack(take(ROWS, 1).getFirst()), new CloseBatch(old, false));
+    group.apply(ack(running), new CloseBatch(old, false));
     assertThat(released()).isEmpty();
     assertThat(group.outcome(to(ROWS, member(old))))
         .isEqualTo(new PublishMessages.PerMessage(List.of(new MessageOutcome.BatchClosed())));
@@ -187,7 +189,7 @@ class BatchesTest {
                 .getLast()
                 .error())
         .isEqualTo(
-            "the batch has timed out: it was never closed, and 1 of its 2 members are unfinished");
+            "the batch has timed out: it was never closed, and 1 of its 2 members were unfinished, and are cancelled");
     group.apply(new StartSweep(DEAD_LETTERS, new SweepTask.Redrive(QUEUE, 0, null, null, 0)));
     group.apply(new Tick());
     assertThat(released()).containsExactly(new BatchCounts(1, 1, 0, 0).asPartial());
@@ -197,7 +199,7 @@ class BatchesTest {
   void shouldKeepAFollowUpWaitingAfterItsTimeoutWithoutADeadLetterQueue() {
     group.applyChange(new CatalogueChange.LinkDeadLetters(QUEUE, QueueId.NONE));
     BatchRef batch = open("b");
-    group.apply(to(ROWS, member(batch)), new CloseBatch(batch, false));
+    group.apply(to(ROWS, member(batch)));
     Deliver job = take(ROWS, 1).getFirst();
 
     group.advance(TIMEOUT_MILLIS * 1_000);
@@ -206,7 +208,7 @@ class BatchesTest {
         .filteredOn(flow -> flow.queue().equals(QUEUE))
         .extracting(FlowRecord::wakeMicros)
         .containsExactly(group.nowMicros + 86_400 * SECOND);
-    group.apply(ack(job));
+    group.apply(ack(job), new CloseBatch(batch, false));
 
     assertThat(released()).containsExactly(new BatchCounts(0, 1, 0, 0));
   }
@@ -267,13 +269,13 @@ class BatchesTest {
   }
 
   @Test
-  void shouldRunMembersWhoseFollowUpIsDeletedInTheSameEntry() {
+  void shouldDropMembersWhoseFollowUpIsDeletedInTheSameEntry() {
     BatchRef batch = open("b");
 
     group.apply(to(ROWS, member(batch)), DirectChange.of(new CatalogueChange.DeleteQueue(QUEUE)));
-    group.apply(then(take(ROWS, 1).getFirst(), to(ROWS, member(batch))));
-    group.apply(ack(take(ROWS, 1).getFirst()));
+    group.attach(ROWS, 1);
 
+    assertThat(group.takeDelivered()).isEmpty();
     assertThat(group.store.all(UniqueKeyRecord.class)).isEmpty();
     assertThat(group.store.all(PayloadRecord.class)).isEmpty();
   }
@@ -319,9 +321,10 @@ class BatchesTest {
   @Test
   void shouldEndTheChainOfACancelledJob() {
     Deliver job = running("step");
-    group.apply(new CancelMessages(ROWS, List.of("step")));
+    group.apply(CancelMessages.ofKeys(ROWS, List.of("step")));
 
-    assertThat(group.outcome(then(job, group.publish("a")))).isEqualTo(new AckAndPublish.Dropped());
+    assertThat(group.outcome(then(job, group.publish("a"))))
+        .isEqualTo(new AckAndPublish.Suppressed());
 
     assertThat(group.store.all(PayloadRecord.class)).isEmpty();
   }
@@ -329,14 +332,14 @@ class BatchesTest {
   @Test
   void shouldLetAReplacedJobPublishAnythingButItsOwnName() {
     Deliver first = running("step");
-    Deliver second = running("step");
     NewMessage newest = named("step");
+    NewMessage own = named("step");
     group.apply(to(ROWS, newest));
 
-    assertThat(group.outcome(then(first, to(ROWS, named("step")))))
-        .isEqualTo(new AckAndPublish.Dropped());
-    assertThat(group.outcome(then(second, to(QUEUE, named("step")))))
-        .isEqualTo(new AckAndPublish.Published(List.of()));
+    assertThat(group.outcome(then(first, to(ROWS, own), to(QUEUE, named("step")))))
+        .isEqualTo(new AckAndPublish.Published(List.of(own.id())));
+
+    assertThat(group.waiting(QUEUE)).hasSize(1);
 
     assertThat(group.waiting(ROWS))
         .extracting(it -> it.message().id())

@@ -332,7 +332,7 @@ class LanesTest {
             message("a3"),
             message("a4")));
 
-    group.apply(new CancelMessages(QUEUE, List.of("first")));
+    group.apply(CancelMessages.ofKeys(QUEUE, List.of("first")));
     assertThat(labelsOfFlow()).containsExactly("a2");
     group.tickAfter(SECOND);
 

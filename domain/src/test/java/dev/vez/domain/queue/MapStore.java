@@ -1,21 +1,23 @@
 package dev.vez.domain.queue;
 
 import dev.vez.domain.codec.RecordCodec;
+import dev.vez.domain.id.MessageId;
 import dev.vez.domain.id.MessagePosition;
 import dev.vez.domain.id.QueueId;
 import dev.vez.domain.message.Bytes;
 import dev.vez.domain.message.FailureHistory;
-import dev.vez.domain.record.DeclaredSchedulesRecord;
 import dev.vez.domain.record.DelayedMessageRecord;
 import dev.vez.domain.record.FailureHistoryRecord;
 import dev.vez.domain.record.FlowRecord;
 import dev.vez.domain.record.IdempotencyKeyCheckRecord;
 import dev.vez.domain.record.IdempotencyKeyRecord;
+import dev.vez.domain.record.JobRecord;
 import dev.vez.domain.record.LaneRecord;
 import dev.vez.domain.record.MessageRecord;
 import dev.vez.domain.record.Mutation;
 import dev.vez.domain.record.PayloadRecord;
 import dev.vez.domain.record.RecordKey;
+import dev.vez.domain.record.SchedulesRecord;
 import dev.vez.domain.record.StateReader;
 import dev.vez.domain.record.StateRecord;
 import dev.vez.domain.record.UniqueKeyRecord;
@@ -55,6 +57,7 @@ public final class MapStore implements StateReader {
         case RecordKey.OfLaneMessage k -> of(k, k.tenant() + "\0" + k.lane(), k.position());
         case RecordKey.OfLaneTimer k ->
             of(k, k.tenant() + "\0" + (Long.MAX_VALUE / 2 + k.micros()) + k.lane());
+        case RecordKey.OfJob k -> of(k, k.id().toString());
         case RecordKey.OfUniqueKey k -> of(k, k.uniqueKey());
         case RecordKey.OfIdempotencyKey k -> of(k, k.idempotencyKey());
         case RecordKey.OfKeyCheck k ->
@@ -70,7 +73,7 @@ public final class MapStore implements StateReader {
             RecordKey.OfQueue _,
             RecordKey.OfDigest _,
             RecordKey.OfKeyDeadline _,
-            RecordKey.OfDeclaredSchedules _,
+            RecordKey.OfSchedules _,
             RecordKey.OfAuthentication _,
             RecordKey.OfDirectory _,
             RecordKey.OfFence _ ->
@@ -216,14 +219,18 @@ public final class MapStore implements StateReader {
   }
 
   @Override
+  public Optional<JobRecord> readJob(QueueId queue, MessageId id) {
+    return Optional.ofNullable((JobRecord) find(new RecordKey.OfJob(queue, id)));
+  }
+
+  @Override
   public Optional<UniqueKeyRecord> readUniqueKey(QueueId queue, String name) {
     return Optional.ofNullable((UniqueKeyRecord) find(new RecordKey.OfUniqueKey(queue, name)));
   }
 
   @Override
-  public Optional<DeclaredSchedulesRecord> readDeclaredSchedules(QueueId queue) {
-    return Optional.ofNullable(
-        (DeclaredSchedulesRecord) find(new RecordKey.OfDeclaredSchedules(queue)));
+  public Optional<SchedulesRecord> readSchedules(QueueId queue) {
+    return Optional.ofNullable((SchedulesRecord) find(new RecordKey.OfSchedules(queue)));
   }
 
   private <R> List<R> until(long micros, ToLongFunction<R> time, int limit, List<R> from) {

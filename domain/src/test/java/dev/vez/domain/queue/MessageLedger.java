@@ -192,7 +192,7 @@ final class MessageLedger {
 
   /** A dead letter can regain its key and lose it within one entry. */
   private boolean isRedrivenAndSuperseded(Seen seen) {
-    MessageTraits.ReleasedKey key = seen.message().traits().released();
+    MessageTraits.Released key = seen.message().traits().released();
     return key != null && superseded.contains(key.uniqueKey());
   }
 
@@ -211,7 +211,7 @@ final class MessageLedger {
       Command command = commands.get(i);
       CommandOutcome outcome = outcomes.get(i);
       if (command instanceof CancelMessages cancel) {
-        superseded.addAll(cancel.uniqueKeys());
+        cancel.jobs().forEach(job -> superseded.add(job.uniqueKey()));
       } else if (command instanceof PublishMessages publish) {
         for (NewMessage message : publish.messages()) {
           String name = message.publication().uniqueKey();

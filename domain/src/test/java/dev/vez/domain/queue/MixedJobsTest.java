@@ -37,6 +37,7 @@ import dev.vez.domain.id.MessageId;
 import dev.vez.domain.id.QueueId;
 import dev.vez.domain.message.BatchRef;
 import dev.vez.domain.message.Bytes;
+import dev.vez.domain.message.JobRef;
 import dev.vez.domain.message.LeasedMessage;
 import dev.vez.domain.message.MessageCursor;
 import dev.vez.domain.message.MessageMetadata;
@@ -45,12 +46,18 @@ import dev.vez.domain.message.NewMessage;
 import dev.vez.domain.message.OnConflict;
 import dev.vez.domain.message.Publication;
 import dev.vez.domain.message.Recurrence;
+import dev.vez.domain.message.RowKind;
 import dev.vez.domain.message.WorkReport;
 import dev.vez.domain.queue.stats.JobStatus;
 import dev.vez.domain.queue.stats.MessageView;
 import dev.vez.domain.record.DelayedMessageRecord;
+import dev.vez.domain.record.FlowLimits;
+import dev.vez.domain.record.FlowRecord;
 import dev.vez.domain.record.GroupRecord;
+import dev.vez.domain.record.JobDetails;
+import dev.vez.domain.record.JobRecord;
 import dev.vez.domain.record.LaneMessageRecord;
+import dev.vez.domain.record.LaneRecord;
 import dev.vez.domain.record.LeaseRecord;
 import dev.vez.domain.record.MessageRecord;
 import dev.vez.domain.record.PayloadRecord;
@@ -58,10 +65,11 @@ import dev.vez.domain.record.QueueRecord;
 import dev.vez.domain.record.StateRecord;
 import dev.vez.domain.record.SweepTask;
 import dev.vez.domain.record.UniqueKeyRecord;
-import dev.vez.domain.record.UniqueKeyState;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Random;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -100,7 +108,7 @@ class MixedJobsTest {
         .extracting(it -> it.message().id())
         .containsExactly(dead.id());
     assertThat(group.store.all(UniqueKeyRecord.class))
-        .extracting(UniqueKeyRecord::message)
+        .extracting(UniqueKeyRecord::newest)
         .containsExactly(dead.id());
   }
 
@@ -115,7 +123,8 @@ class MixedJobsTest {
     group.apply(new StartSweep(DEAD_LETTERS, new SweepTask.Redrive(QUEUE, 0, null, null, 0)));
     group.apply(new Tick());
     Deliver redriven = group.takeDelivered().getFirst();
-    JobStatus status = group.machine.queries().status(QUEUE, "job", group.nowMicros).orElseThrow();
+    JobStatus status =
+        group.machine.queries().status(QUEUE, JobRef.ofKey("job"), group.nowMicros).orElseThrow();
 
     NewMessage second = group.message("a", 1).with(kept);
     group.apply(new PublishMessages(QUEUE, List.of(second)));
@@ -124,7 +133,9 @@ class MixedJobsTest {
     assertThat(group.waiting(QUEUE))
         .extracting(it -> it.message().id())
         .containsExactly(second.id());
-    assertThat(group.store.all(DelayedMessageRecord.class)).isEmpty();
+    assertThat(group.store.all(JobRecord.class))
+        .extracting(JobRecord::details)
+        .containsExactly(JobDetails.Outcome.REPLACED, JobDetails.NONE);
     assertThat(status.state()).isEqualTo(JobStatus.State.RUNNING);
   }
 
@@ -187,7 +198,8 @@ class MixedJobsTest {
       assertThat(isErasing()).isFalse();
       assertThat(group.takeDeliveredKeys()).doesNotContain("a");
       assertThat(group.store.all(StateRecord.class))
-          .noneMatch(it -> it.toString().contains("tenant=a,"));
+          .filteredOn(it -> it.toString().contains("tenant=a,"))
+          .isEmpty();
       end();
     }
 
@@ -220,7 +232,7 @@ class MixedJobsTest {
         return settlement(any(leases));
       }
       return switch (kind) {
-        case 0 -> new CancelMessages(QUEUE, List.of(any(NAMES)));
+        case 0 -> cancel();
         case 1, 2 ->
             batches.isEmpty() ? new Tick() : new CloseBatch(recentBatch(), random.nextInt(3) == 0);
         case 3 -> new StartSweep(DEAD_LETTERS, new SweepTask.Redrive(QUEUE, 0, null, null, 0));
@@ -244,9 +256,21 @@ class MixedJobsTest {
       };
     }
 
+    private Command cancel() {
+      List<JobRecord> jobs = group.store.all(JobRecord.class);
+      boolean isByKey = jobs.isEmpty() || random.nextBoolean();
+      return new CancelMessages(
+          QUEUE, List.of(isByKey ? JobRef.ofKey(any(NAMES)) : JobRef.ofId(any(jobs).id())));
+    }
+
     private Command declare() {
       var schedule = new Publication.Schedule(any(NAMES), Recurrence.every(1_000), 1_000, -1);
-      return new DeclareSchedules(QUEUE, List.of(message().with(schedule)), Long.MAX_VALUE);
+      return new DeclareSchedules(
+          QUEUE,
+          List.of(message().with(schedule)),
+          Long.MAX_VALUE,
+          random.nextInt(1, 9),
+          any(List.of(DeclareSchedules.Mode.values())));
     }
 
     private SweepTask sweep() {
@@ -282,12 +306,16 @@ class MixedJobsTest {
           switch (random.nextInt(6)) {
             case 0 ->
                 new Publication.Schedule(
-                    name, Recurrence.every(random.nextInt(1, 3) * 1_000L), 1_000, -1);
+                    name,
+                    Recurrence.every(random.nextInt(1, 3) * 1_000L).withCatchUp(2 * millis()),
+                    1_000,
+                    -1);
             case 1 -> new Publication.FollowUp(name, 3_000, keep, batch, random.nextBoolean());
             case 2, 3 ->
                 new Publication.Message(
                     millis(), millis(), name, 0, keep, batch, any(List.of(OnConflict.values())));
-            default -> new Publication.Message(millis(), millis(), "", 0).withBatch(batch);
+            default ->
+                new Publication.Message(millis(), millis(), "", 0, keep, batch, OnConflict.FAIL);
           };
       if (publication instanceof Publication.FollowUp) {
         batches.add(new BatchRef(QUEUE, name, message.id()));
@@ -299,11 +327,12 @@ class MixedJobsTest {
       RunSchedules.Answer answer =
           new RunSchedules.Answer(
               question.message().traits().uniqueKey(),
-              question.message().id(),
+              question.message().published(),
               question.schedule().askMicros(),
               message(),
               0,
-              1);
+              1,
+              0);
       return new RunSchedules(QUEUE, List.of(answer), Long.MAX_VALUE);
     }
 
@@ -325,33 +354,84 @@ class MixedJobsTest {
           any(List.of(ChangeMessage.Action.values())));
     }
 
-    /** Each name leads to its row, and each batch counts the members that remain. */
+    /** Each tracked job has its record, and each batch counts the members that remain. */
     private void checkNames() {
       List<MessageMetadata> all = new ArrayList<>();
       group.store.all(MessageRecord.class).forEach(it -> all.add(it.message()));
       group.store.all(LaneMessageRecord.class).forEach(it -> all.add(it.message()));
+      checkPauses(all);
       group.store.all(DelayedMessageRecord.class).forEach(it -> all.add(it.message()));
-      List<UniqueKeyRecord> names = group.store.all(UniqueKeyRecord.class);
-      for (MessageMetadata row : all) {
-        String name = row.traits().uniqueKey();
-        assertThat(name.isEmpty() || names.stream().anyMatch(it -> it.message().equals(row.id())))
-            .as("%s has its name", row)
-            .isTrue();
-      }
       group.store.all(LeaseRecord.class).forEach(it -> all.add(it.message()));
       assertThat(group.store.all(PayloadRecord.class).size()).isEqualTo(all.size());
-      for (UniqueKeyRecord name : names) {
-        JobStatus status = queries().status(QUEUE, name.uniqueKey(), group.nowMicros).orElseThrow();
-        if (status.details() instanceof UniqueKeyState.Batch batch) {
-          BatchRef ref = new BatchRef(QUEUE, name.uniqueKey(), name.message());
-          if (batch.isComplete()) {
-            assertThat(batch.isCancelled()).isTrue();
-            assertThat(status.dueInMillis()).as("time until the batch is removed").isZero();
-          }
+      List<JobRecord> jobs = group.store.all(JobRecord.class);
+      assertThat(jobs.stream().map(JobRecord::id))
+          .containsExactlyInAnyOrderElementsOf(
+              all.stream()
+                  .filter(it -> it.traits().tracking() != null)
+                  .map(MessageMetadata::id)
+                  .toList());
+      for (UniqueKeyRecord key : group.store.all(UniqueKeyRecord.class)) {
+        assertThat(all)
+            .anyMatch(
+                it ->
+                    it.id().equals(key.newest())
+                        && it.traits().uniqueKey().equals(key.uniqueKey()));
+      }
+      for (JobRecord job : jobs) {
+        JobStatus status =
+            queries().status(QUEUE, JobRef.ofId(job.id()), group.nowMicros).orElseThrow();
+        if (status.details() instanceof JobDetails.Batch batch) {
+          assertThat(batch.isComplete()).isFalse();
           assertThat(batch.counts().unfinished())
-              .isEqualTo(all.stream().filter(it -> ref.equals(it.traits().batch())).count());
+              .isEqualTo(
+                  all.stream()
+                      .flatMap(
+                          it ->
+                              Stream.of(it.traits().batch(), it.traits().cancelledWith())
+                                  .distinct())
+                      .filter(it -> it != null && it.id().equals(job.id()))
+                      .count());
         }
       }
+      checkLocks();
+    }
+
+    /** No two leases share a key, and only a lease blocks a job. */
+    private void checkLocks() {
+      List<String> running =
+          group.store.all(LeaseRecord.class).stream()
+              .map(it -> it.message().traits().uniqueKey())
+              .filter(key -> !key.isEmpty())
+              .toList();
+      assertThat(running).doesNotHaveDuplicates();
+      for (DelayedMessageRecord row : group.store.all(DelayedMessageRecord.class)) {
+        String key = row.message().traits().uniqueKey();
+        if (row.kind() == RowKind.BLOCKED && isNewest(row.message())) {
+          assertThat(running).contains(key);
+        }
+      }
+    }
+
+    private boolean isNewest(MessageMetadata job) {
+      return group.store.all(UniqueKeyRecord.class).stream()
+          .anyMatch(it -> it.newest().equals(job.id()));
+    }
+
+    /** Each retry pause names a pending job. */
+    private void checkPauses(List<MessageMetadata> pending) {
+      List<MessageId> named = new ArrayList<>();
+      for (LaneRecord lane : group.store.all(LaneRecord.class)) {
+        if (lane.pausedUntilMicros() > Math.max(lane.requestedUntilMicros(), group.nowMicros)) {
+          named.add(Objects.requireNonNull(lane.pausedBy()));
+        }
+      }
+      for (FlowRecord flow : group.store.all(FlowRecord.class)) {
+        FlowLimits limits = flow.limits();
+        if (limits.pausedUntilMicros() > Math.max(limits.requestedUntilMicros(), group.nowMicros)) {
+          named.add(Objects.requireNonNull(limits.pausedBy()));
+        }
+      }
+      assertThat(named).isSubsetOf(pending.stream().map(MessageMetadata::id).toList());
     }
 
     /** Cancels everything. Timers remove the rest. */
@@ -360,11 +440,14 @@ class MixedJobsTest {
         group.advance(SECOND);
         apply(
             List.of(
+                new DeclareSchedules(
+                    QUEUE, List.of(), Long.MAX_VALUE, 9, DeclareSchedules.Mode.FORCE),
                 new StartSweep(QUEUE, SweepTask.Purge.cancelling(any(tenants))),
                 new StartSweep(DEAD_LETTERS, new SweepTask.Purge(null, Long.MAX_VALUE))));
       }
       assertThat(group.store.all(PayloadRecord.class)).isEmpty();
       assertThat(group.store.all(UniqueKeyRecord.class)).isEmpty();
+      assertThat(group.store.all(JobRecord.class)).isEmpty();
     }
 
     private NewMessage message() {

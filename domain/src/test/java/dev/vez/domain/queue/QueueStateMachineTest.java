@@ -23,6 +23,7 @@ import dev.vez.domain.command.PublishMessages;
 import dev.vez.domain.command.ReleaseLeases;
 import dev.vez.domain.command.Tick;
 import dev.vez.domain.config.GroupSettings;
+import dev.vez.domain.config.Setting;
 import dev.vez.domain.effect.CloseConsumer;
 import dev.vez.domain.effect.Deliver;
 import dev.vez.domain.effect.LeaseOverdue;
@@ -315,6 +316,7 @@ class QueueStateMachineTest {
 
   @Test
   void shouldExpireALeaseAtItsDeadlineAndNotBefore() {
+    group.set(QUEUE, Setting.RETRY_DELAYS, List.of(0L, 1_000L));
     group.attach(1);
     group.apply(group.publish("a"));
     Deliver deliver = group.takeDelivered().getFirst();
@@ -333,6 +335,7 @@ class QueueStateMachineTest {
 
   @Test
   void shouldPutAnExpiredMessageAtTheTail() {
+    group.set(QUEUE, Setting.RETRY_DELAYS, List.of(0L, 1_000L));
     ConsumerId consumer = group.attach(1);
     group.apply(group.publish("a", "a", "a"));
     group.advance(30 * SECOND);
@@ -418,6 +421,7 @@ class QueueStateMachineTest {
 
   @Test
   void shouldKeepLeasesAcrossALeaderChangeUntilTheirDeadline() {
+    group.set(QUEUE, Setting.RETRY_DELAYS, List.of(0L, 1_000L));
     ConsumerId consumer = group.attach(2);
     group.apply(group.publish("a", "a"));
     List<Deliver> before = group.takeDelivered();

@@ -216,7 +216,7 @@ final class RandomWorkload {
           "error " + random.nextInt(5),
           nowMicros / 1_000);
     } else if (die == 63 && random.nextBoolean()) {
-      return new CancelMessages(anyQueue(), List.of(anyName(), anyName()));
+      return CancelMessages.ofKeys(anyQueue(), List.of(anyName(), anyName()));
     } else if (die < 64 && !stored.isEmpty()) {
       AckReturnedMessage ack = stored.remove(random.nextInt(stored.size()));
       return random.nextBoolean() ? ack : change(stored.isEmpty() ? ack : stored.getLast());

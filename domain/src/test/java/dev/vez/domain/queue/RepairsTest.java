@@ -171,9 +171,9 @@ class RepairsTest {
     List<MessageId> jobs = blockInOrder(lane);
     publish(job("a", lane).with(new Publication.Message(0, 0, "third", 0)));
 
-    group.apply(new CancelMessages(QUEUE, List.of("third")));
+    group.apply(CancelMessages.ofKeys(QUEUE, List.of("third")));
     assertThat(delivered()).isEmpty();
-    group.apply(new CancelMessages(QUEUE, List.of("first")));
+    group.apply(CancelMessages.ofKeys(QUEUE, List.of("first")));
     assertThat(delivered()).containsExactly(jobs.getLast());
   }
 
@@ -249,7 +249,7 @@ class RepairsTest {
   }
 
   @Test
-  void shouldReleaseAFollowUpOnceAndLetTheMembersRun() {
+  void shouldReleaseAFollowUpOnceAndCancelTheMembers() {
     openBatchWithMember();
     change(ChangeBatch.Action.RELEASE);
     assertThat(change(ChangeBatch.Action.RELEASE)).isEqualTo(new ChangeMessage.NotFound());
@@ -257,7 +257,7 @@ class RepairsTest {
     List<Deliver> jobs = group.takeDelivered();
     jobs.forEach(it -> group.apply(ack(it)));
 
-    assertThat(jobs).hasSize(2);
+    assertThat(jobs).hasSize(1);
     assertThat(jobs.getLast().message().traits().counts())
         .isEqualTo(new BatchCounts(1, 0, 0, 0).asPartial());
     assertThat(group.store.all(PayloadRecord.class)).isEmpty();
@@ -267,11 +267,9 @@ class RepairsTest {
   @ValueSource(booleans = {false, true})
   void shouldFreeTheKeyOfADeletedBatchButNeverRunItsMembers(boolean isByPlace) {
     MessageId deleted = openBatchWithMember();
-    change(ChangeBatch.Action.CANCEL);
-    assertThat(change(ChangeBatch.Action.RELEASE)).isEqualTo(new ChangeMessage.NotApplicable());
     MessageView row =
         group.machine.queries().message(QUEUE, "import").orElseThrow().messages().getFirst();
-    ChangeBatch byKey = new ChangeBatch(QUEUE, "import", deleted, ChangeBatch.Action.DELETE);
+    ChangeBatch byKey = new ChangeBatch(QUEUE, "import", deleted, ChangeBatch.Action.CANCEL);
 
     group.apply(isByPlace ? change(row, ChangeMessage.Action.DELETE) : byKey);
     MessageId next = openBatchWithMember();

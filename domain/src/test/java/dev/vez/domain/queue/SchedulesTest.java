@@ -45,7 +45,13 @@ class SchedulesTest {
             .orElseThrow();
     RunSchedules.Answer answer =
         new RunSchedules.Answer(
-            "sync", due.message().id(), due.schedule().dueMicros(), group.message("a", 1), 0, 1);
+            "sync",
+            due.message().published(),
+            due.schedule().dueMicros(),
+            group.message("a", 1),
+            0,
+            1,
+            0);
     return group.outcome(new RunSchedules(QUEUE, List.of(answer), Long.MAX_VALUE));
   }
 }

@@ -210,7 +210,7 @@ class StoppedJobsTest {
 
   private static Command command(Stop stop, Deliver job) {
     return switch (stop) {
-      case CANCEL -> new CancelMessages(QUEUE, List.of("name"));
+      case CANCEL -> CancelMessages.ofKeys(QUEUE, List.of("name"));
       case CANCEL_ALL -> CANCEL_ALL;
       case STOP_AND_DROP -> new StopJob(QUEUE, job.message().id(), true);
       case STOP -> new StopJob(QUEUE, job.message().id(), false);

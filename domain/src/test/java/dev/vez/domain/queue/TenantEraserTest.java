@@ -41,20 +41,22 @@ import dev.vez.domain.message.Publication;
 import dev.vez.domain.message.Recurrence;
 import dev.vez.domain.message.RequestedTenantParser;
 import dev.vez.domain.message.RetryKey;
-import dev.vez.domain.record.DeclaredSchedulesRecord;
+import dev.vez.domain.message.Tracking;
 import dev.vez.domain.record.ErasureProgress;
 import dev.vez.domain.record.FailureHistoryRecord;
 import dev.vez.domain.record.FlowRecord;
 import dev.vez.domain.record.GroupRecord;
+import dev.vez.domain.record.JobDetails;
+import dev.vez.domain.record.JobRecord;
 import dev.vez.domain.record.Mutation;
 import dev.vez.domain.record.PayloadRecord;
 import dev.vez.domain.record.RecordKey;
+import dev.vez.domain.record.SchedulesRecord;
 import dev.vez.domain.record.SharedLimitRecord;
 import dev.vez.domain.record.StateRecord;
 import dev.vez.domain.record.SweepTask;
 import dev.vez.domain.record.TenantSettingsRecord;
 import dev.vez.domain.record.UniqueKeyRecord;
-import dev.vez.domain.record.UniqueKeyState;
 import dev.vez.domain.statemachine.ApplyResult;
 import java.util.ArrayList;
 import java.util.List;
@@ -90,7 +92,7 @@ class TenantEraserTest {
     assertThat(records(true).stream().map(it -> it.key().type().name()))
         .contains("MESSAGE", "PAYLOAD", "LEASE", "FLOW", "DELAYED", "UNIQUE_KEY", "LANE")
         .contains("LANE_MESSAGE", "LANE_TIMER", "IDEMPOTENCY_KEY", "KEY_CHECK", "SETTINGS")
-        .contains("TENANT_SETTINGS", "SHARED_LIMIT", "DECLARED_SCHEDULES");
+        .contains("TENANT_SETTINGS", "SHARED_LIMIT", "SCHEDULES");
     assertThat(group.store.all(FailureHistoryRecord.class)).hasSize(3);
 
     TenantErased erased = erase();
@@ -100,7 +102,7 @@ class TenantEraserTest {
     assertThat(records(true)).isEmpty();
     assertThat(group.store.all(FailureHistoryRecord.class)).hasSize(2);
     assertThat(group.store.all(PayloadRecord.class)).hasSize(2 * 58);
-    assertThat(group.store.all(DeclaredSchedulesRecord.class).getFirst().uniqueKeys())
+    assertThat(group.store.all(SchedulesRecord.class).getFirst().uniqueKeys())
         .containsExactly("3:acm:nightly", "5:acme2:nightly");
     assertThat(records(false)).containsAll(others.stream().filter(this::isOfOthers).toList());
     assertThat(effects).filteredOn(JobStopped.class::isInstance).hasSize(1);
@@ -229,9 +231,9 @@ class TenantEraserTest {
     publish(message("acme", "acme").with(kept("acme")));
     group.apply(new StartSweep(queue, SweepTask.Purge.cancelling("acme")));
     IntStream.range(0, 5).forEach(_ -> group.apply(new Tick()));
-    assertThat(group.store.all(UniqueKeyRecord.class))
-        .extracting(UniqueKeyRecord::state)
-        .containsExactly(UniqueKeyState.Outcome.CANCELLED);
+    assertThat(group.store.all(JobRecord.class))
+        .extracting(JobRecord::details)
+        .containsExactly(JobDetails.Outcome.CANCELLED);
 
     erase();
 
@@ -312,7 +314,8 @@ class TenantEraserTest {
       var rule = new Publication.Schedule(key, Recurrence.every(HOUR_MILLIS), HOUR_MILLIS, -1);
       schedules.add(message(tenant, tenant).with(rule));
     }
-    group.apply(new DeclareSchedules(queue, schedules, Long.MAX_VALUE));
+    group.apply(
+        new DeclareSchedules(queue, schedules, Long.MAX_VALUE, 1, DeclareSchedules.Mode.FORCE));
   }
 
   private List<Deliver> lease(int count) {
@@ -335,12 +338,13 @@ class TenantEraserTest {
             + (char) requested.length()
             + requested;
     return new NewMessage(
-        group.message(chosen, 1).id(),
-        chosen,
-        1,
-        List.of(),
-        1_000,
-        Bytes.wrap(content.getBytes(UTF_8)));
+            group.message(chosen, 1).id(),
+            chosen,
+            1,
+            List.of(),
+            1_000,
+            Bytes.wrap(content.getBytes(UTF_8)))
+        .with(new Tracking(requested, ""));
   }
 
   private void publish(NewMessage message) {

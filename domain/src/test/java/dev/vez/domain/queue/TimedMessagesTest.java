@@ -241,7 +241,7 @@ class TimedMessagesTest {
       group.attach(1);
       Deliver delivered = group.takeDelivered().getFirst();
       assertThat(cancel("n")).containsExactly(Result.RUNNING);
-      assertThat(cancel("n")).containsExactly(Result.NOT_FOUND);
+      assertThat(cancel("n")).containsExactly(Result.RUNNING);
       switch (i) {
         case 0 ->
             group.apply(
@@ -379,7 +379,7 @@ class TimedMessagesTest {
   }
 
   private List<Result> cancel(String... names) {
-    return ((CancelMessages.PerKey) group.outcome(new CancelMessages(QUEUE, List.of(names))))
+    return ((CancelMessages.PerKey) group.outcome(CancelMessages.ofKeys(QUEUE, List.of(names))))
         .results();
   }
 

@@ -82,15 +82,21 @@ record CheckedMessaging(Caller caller, Messaging messaging) implements Messaging
         permissions -> mayProduce(permissions, request.queue(), tenant),
         () ->
             messaging.cancel(
-                new CancelRequest(request.queue(), tenant, request.uniqueKeys(), isBound())));
+                new CancelRequest(
+                    request.queue(),
+                    tenant,
+                    request.uniqueKeys(),
+                    request.messageIds(),
+                    isBound())));
   }
 
   @Override
-  public CompletionStage<Result<DeclareSchedules.Declared>> declareSchedules(PublishInput input) {
+  public CompletionStage<Result<DeclareSchedules.Declared>> declareSchedules(
+      PublishInput input, boolean isForced) {
     return AccessControl.ifPermitted(
         caller,
         permissions -> QueuePermission.check(permissions, Grant.Kind.ADMIN, input.queue()),
-        () -> messaging.declareSchedules(input));
+        () -> messaging.declareSchedules(input, isForced));
   }
 
   /** Hides what workers have reported from callers that only have the view permission. */
@@ -115,6 +121,7 @@ record CheckedMessaging(Caller caller, Messaging messaging) implements Messaging
                         queue,
                         tenant,
                         request.uniqueKey(),
+                        request.messageId(),
                         request.waitMillis(),
                         request.cancelled(),
                         isBound()))

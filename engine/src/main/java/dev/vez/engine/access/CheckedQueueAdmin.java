@@ -9,6 +9,7 @@ import dev.vez.ports.api.QueueAdmin;
 import dev.vez.ports.api.QueueStats;
 import dev.vez.ports.api.QueueSummary;
 import dev.vez.ports.api.Redrive;
+import dev.vez.ports.api.Redriven;
 import dev.vez.ports.api.RequiredRole;
 import dev.vez.ports.result.Done;
 import dev.vez.ports.result.Result;
@@ -44,7 +45,7 @@ record CheckedQueueAdmin(AdminAccess access, Caller caller, QueueView queues, Qu
   }
 
   @Override
-  public CompletionStage<Result<Long>> redrive(Redrive redrive) {
+  public CompletionStage<Result<Redriven>> redrive(Redrive redrive) {
     return access.lasting(
         caller,
         permissions ->

@@ -3,6 +3,7 @@ package dev.vez.engine.admin;
 import dev.vez.domain.catalogue.Catalogue;
 import dev.vez.domain.id.MessageId;
 import dev.vez.domain.message.BatchRef;
+import dev.vez.domain.message.JobRef;
 import dev.vez.domain.message.MessageCursor;
 import dev.vez.domain.message.MessageState;
 import dev.vez.domain.message.NewMessage;
@@ -10,7 +11,7 @@ import dev.vez.domain.queue.QueueQueries;
 import dev.vez.domain.queue.stats.JobStatus;
 import dev.vez.domain.queue.stats.MessagePage;
 import dev.vez.domain.queue.stats.MessageView;
-import dev.vez.domain.record.UniqueKeyState;
+import dev.vez.domain.record.JobDetails;
 import dev.vez.engine.admission.ScopedKey;
 import dev.vez.engine.catalogue.QueueDescriptor;
 import dev.vez.engine.delivery.QueueRuntime;
@@ -84,7 +85,7 @@ final class BatchMemberScan {
     String scoped = ScopedKey.of(key.tenant(), key.uniqueKey());
     Function<JobStatus, CompletionStage<Result<UnfinishedMembers>>> scan =
         status ->
-            status.details() instanceof UniqueKeyState.Batch batch && status.message() != null
+            status.details() instanceof JobDetails.Batch batch && status.message() != null
                 ? new BatchMemberScan(
                         group,
                         queues,
@@ -96,7 +97,9 @@ final class BatchMemberScan {
     return group
         .<JobStatus>ask(
             queries ->
-                queries.status(queue.id(), scoped, group.logTimeMicros()).orElse(JobStatus.UNKNOWN))
+                queries
+                    .status(queue.id(), JobRef.ofKey(scoped), group.logTimeMicros())
+                    .orElse(JobStatus.UNKNOWN))
         .thenCompose(status -> Result.flatten(status.map(scan)));
   }
 

@@ -61,8 +61,7 @@ final class ChangeRequest extends PendingRequest<Done> {
             command,
             new Rejection.UniqueKeyNotFound(queue.name(), "batch"),
             new Rejection.InvalidArgument(
-                "action",
-                "the batch was cancelled, so its follow-up cannot run; delete it to free its key"))
+                "action", "an enclosing batch was cancelled, so the follow-up cannot run"))
         .submitTo(group);
   }
 
@@ -86,11 +85,13 @@ final class ChangeRequest extends PendingRequest<Done> {
     return new Rejection.InvalidArgument(
         "place",
         switch (action) {
-          case RETRY -> "only a scheduled or retrying message can be retried";
+          case RETRY ->
+              "only a scheduled or retrying message can be retried, and not while a running job has its key";
           case REDRIVE -> "only a dead letter whose original queue still exists can be redriven";
           case DEAD_LETTER ->
               "only a pending, scheduled or retrying message can be dead-lettered, and its queue needs a dead-letter queue";
-          case DELETE -> "a running job cannot be deleted; stop the job instead";
+          case DELETE ->
+              "a running job or a declared schedule cannot be deleted; stop the job, or remove the schedule from its declaration";
         });
   }
 
@@ -115,6 +116,8 @@ final class ChangeRequest extends PendingRequest<Done> {
       case ChangeMessage.Changed() -> accept(Done.INSTANCE);
       case ChangeMessage.NotFound() -> refused(notFound);
       case ChangeMessage.NotApplicable() -> refused(notApplicable);
+      case ChangeMessage.KeyHeld(var claim) ->
+          refused(new Rejection.UniqueKeyConflict(claim, /* rejected= */ null));
       case ChangeMessage.EntryFull() ->
           refused(
               new Rejection.ResourceExhausted(

@@ -5,6 +5,7 @@ import dev.vez.domain.id.MessagePosition;
 import dev.vez.domain.id.QueueId;
 import dev.vez.domain.message.DelayedKind;
 import dev.vez.domain.message.FailedAttempt;
+import dev.vez.domain.message.JobRef;
 import dev.vez.domain.message.MessageCursor;
 import dev.vez.domain.message.MessageState;
 import dev.vez.domain.message.MessageTraits;
@@ -13,7 +14,7 @@ import dev.vez.domain.queue.QueueQueries;
 import dev.vez.domain.queue.stats.JobStatus;
 import dev.vez.domain.queue.stats.MessagePage;
 import dev.vez.domain.queue.stats.MessageView;
-import dev.vez.domain.record.UniqueKeyState;
+import dev.vez.domain.record.JobDetails;
 import dev.vez.engine.admission.RequestValidator;
 import dev.vez.engine.admission.ScopedKey;
 import dev.vez.engine.admission.Utf8;
@@ -242,12 +243,9 @@ final class MessagePeeker {
       for (MessageView each : page.messages()) {
         MessageTraits traits = each.message().traits();
         if (!each.kind().becomesPending() || traits.keepMillis() > 0) {
-          JobStatus status =
-              queries.status(queue, traits.uniqueKey(), group.logTimeMicros()).orElseThrow();
-          // A newer message may have the key.
-          if (status.message() != null) {
-            statuses.put(status.message().id(), status);
-          }
+          MessageId id = each.message().id();
+          statuses.put(
+              id, queries.status(queue, JobRef.ofId(id), group.logTimeMicros()).orElseThrow());
         }
       }
       return statuses;
@@ -257,7 +255,7 @@ final class MessagePeeker {
       Map<MessageId, String> places = new HashMap<>();
       for (MessageView each : page.messages()) {
         if (each.kind() == RowKind.SCHEDULE) {
-          String runKey = UniqueKeyState.Schedule.runKeyOf(each.message().traits().uniqueKey());
+          String runKey = JobDetails.Schedule.runKeyOf(each.message().traits().uniqueKey());
           for (MessageView run : queries.message(queue, runKey).orElseThrow().messages()) {
             places.put(each.message().id(), MessagePlace.of(run).encode());
           }
@@ -348,7 +346,8 @@ final class MessagePeeker {
     private PeekedMessage shown(MessageView view, StoredMessage stored, Found found) {
       MessageId id = view.message().id();
       JobStatus status = found.statuses.getOrDefault(id, JobStatus.UNKNOWN);
-      boolean hasEnd = view.state() != MessageState.PENDING;
+      boolean isBlocked = view.kind() == RowKind.BLOCKED;
+      boolean hasEnd = view.state() != MessageState.PENDING && !isBlocked;
       MessageTraits traits = view.message().traits();
       FailedAttempt failure = stored.failure();
       return new PeekedMessage(
@@ -363,11 +362,12 @@ final class MessagePeeker {
                                   : traits.released().uniqueKey()),
                           traits.sinceMicros(),
                           traits.expiresMicros())
-                      .withRun(traits.run()),
+                      .withRun(traits.run())
+                      .withTracking(traits.tracking()),
                   view.message().publishedAtMillis()),
           stored.content(),
           stored.payloadBytes(),
-          view.kind() == RowKind.SCHEDULE
+          view.kind() == RowKind.SCHEDULE || view.kind() == RowKind.FOLLOW_UP
               ? status.dueInMillis()
               : hasEnd ? millisUntil(view.untilMicros()) : 0,
           view.state() == MessageState.LEASED || traits.expiresMicros() == 0
@@ -377,13 +377,14 @@ final class MessagePeeker {
           MessagePlace.of(view).encode(),
           failure != null && isList() ? failure.withoutStackTrace() : failure,
           status.details(),
-          status.details() instanceof UniqueKeyState.Batch batch
+          status.details() instanceof JobDetails.Batch batch
               ? Math.max(0, group.logTimeMicros() - batch.progressMicros()) / 1_000
               : 0,
           new PeekedMessages.Links(
               stored.content().requestedTenant(),
               StoredMessage.batchOf(view.message(), group.catalogue().queues()),
-              found.runPlaces.getOrDefault(id, "")));
+              found.runPlaces.getOrDefault(id, ""),
+              isBlocked));
     }
 
     private long millisUntil(long micros) {

@@ -2,6 +2,7 @@ package dev.vez.engine.admin;
 
 import dev.vez.domain.command.EraseTenant;
 import dev.vez.domain.effect.TenantErased;
+import dev.vez.domain.record.Sweep;
 import dev.vez.domain.record.SweepTask;
 import dev.vez.engine.admission.RequestValidator;
 import dev.vez.engine.catalogue.PendingCatalogueCommand;
@@ -97,6 +98,7 @@ final class PurgeService {
       answer.complete(Result.rejected(new Rejection.QueueNotFound(name)));
       return;
     }
-    new SweepRequest<>(queue, task, group::whenSwept).submitTo(group, answer);
+    new SweepRequest<>(queue, task, id -> group.whenSwept(id, Sweep::changed))
+        .submitTo(group, answer);
   }
 }

@@ -14,6 +14,7 @@ import dev.vez.ports.api.QueueAdmin;
 import dev.vez.ports.api.QueueStats;
 import dev.vez.ports.api.QueueSummary;
 import dev.vez.ports.api.Redrive;
+import dev.vez.ports.api.Redriven;
 import dev.vez.ports.result.Done;
 import dev.vez.ports.result.Rejection;
 import dev.vez.ports.result.Result;
@@ -70,9 +71,9 @@ public final class QueueAdminService implements QueueAdmin {
   }
 
   @Override
-  public CompletionStage<Result<Long>> redrive(Redrive redrive) {
+  public CompletionStage<Result<Redriven>> redrive(Redrive redrive) {
     // The call counts as completed once the redrive has started, so a stop does not wait for it.
-    return this.<CompletionStage<Result<Long>>>admitted(
+    return this.<CompletionStage<Result<Redriven>>>admitted(
             RedriveService.check(redrive, checks), answer -> redriving.run(redrive, answer))
         .thenCompose(Result::flatten);
   }

@@ -10,6 +10,7 @@ import dev.vez.engine.catalogue.QueueDescriptor;
 import dev.vez.engine.catalogue.QueueView;
 import dev.vez.engine.delivery.QueueRuntime;
 import dev.vez.ports.api.Redrive;
+import dev.vez.ports.api.Redriven;
 import dev.vez.ports.result.Rejection;
 import dev.vez.ports.result.Result;
 import java.util.concurrent.CompletableFuture;
@@ -73,7 +74,7 @@ final class RedriveService {
    * Starts a redrive. Completes the answer when it has started; the stage in the answer completes
    * when it has ended.
    */
-  void run(Redrive redrive, CompletableFuture<Result<CompletionStage<Result<Long>>>> answer) {
+  void run(Redrive redrive, CompletableFuture<Result<CompletionStage<Result<Redriven>>>> answer) {
     String name = redrive.deadLetterQueue();
     QueueDescriptor queue = catalogue.find(name);
     if (queue == null) {
@@ -109,7 +110,11 @@ final class RedriveService {
               (int) redrive.ratePerSecond(),
               !redrive.destination().isEmpty(),
               redrive.lane());
-      new SweepRequest<>(queue, task, group::whenSwept).submitTo(group, answer);
+      new SweepRequest<>(
+              queue,
+              task,
+              id -> group.whenSwept(id, sweep -> new Redriven(sweep.changed(), sweep.left())))
+          .submitTo(group, answer);
     }
   }
 
@@ -137,7 +142,7 @@ final class RedriveService {
   private void count(
       Redrive redrive,
       QueueId queue,
-      CompletableFuture<Result<CompletionStage<Result<Long>>>> answer) {
+      CompletableFuture<Result<CompletionStage<Result<Redriven>>>> answer) {
     CompletableFuture<Void> _ =
         group
             .<Long>ask(
@@ -147,6 +152,9 @@ final class RedriveService {
                 })
             .thenAccept(
                 counted ->
-                    answer.complete(Result.accepted(CompletableFuture.completedStage(counted))));
+                    answer.complete(
+                        Result.accepted(
+                            CompletableFuture.completedStage(
+                                counted.map(all -> new Redriven(all, 0))))));
   }
 }

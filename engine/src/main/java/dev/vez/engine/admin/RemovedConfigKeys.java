@@ -63,8 +63,9 @@ public final class RemovedConfigKeys {
     return switch (word) {
       case "throttle" -> rateCommand(target, value);
       case "paused" -> vez(target, value.isEmpty() || value.equals("false") ? "resume" : "pause");
+
       case "max_retry_delay_ms" ->
-          option(target, "max-retry-delay", value.isEmpty() ? "" : value + "ms");
+          option(target, "retry-delays", value.isEmpty() ? "" : value + "ms");
       case "backlog", "concurrency" ->
           option(target, target.kind() == Target.Kind.QUEUE ? "tenant-" + word : word, value);
       default -> option(target, word.replace('_', '-'), value);

@@ -176,15 +176,11 @@ public final class RequestValidator {
   }
 
   private static @Nullable InvalidArgument withIdempotencyKey(PublishOptions options) {
-    if (options.batch() != null) {
-      return new InvalidArgument(
-          "idempotency_key",
-          "a member of a batch cannot have one, because the follow-up would not wait for a duplicate; give the batch a unique key instead");
-    }
-    return options.isIdKey() && options.uniqueKey().isEmpty()
-        ? new InvalidArgument(
-            "id_as_key", "cannot be combined with idempotency_key; set unique_key instead")
-        : null;
+    return options.batch() == null
+        ? null
+        : new InvalidArgument(
+            "idempotency_key",
+            "a member of a batch cannot have one, because the follow-up would not wait for a duplicate; give the batch a unique key instead");
   }
 
   private static @Nullable InvalidArgument onConflict(PublishOptions options) {
@@ -197,10 +193,10 @@ public final class RequestValidator {
               options.recurrence() == null
                   ? null
                   : "a schedule always updates the existing schedule; omit on_conflict";
-          case REPLACE ->
+          case REPLACE, REPLACE_ANY_TYPE ->
               options.batchTimeoutMillis() == 0
                   ? null
-                  : "a batch cannot replace a batch; use skip, or cancel the old batch and wait for its end";
+                  : "a batch cannot replace a batch; use skip, or cancel the old batch first";
         };
     return problem == null ? null : new InvalidArgument("on_conflict", problem);
   }
@@ -260,7 +256,7 @@ public final class RequestValidator {
     }
     if (problem == null && options.maxDelayMillis() != 0) {
       problem =
-          options.onConflict() != OnConflict.REPLACE
+          options.onConflict() == OnConflict.FAIL || options.onConflict() == OnConflict.SKIP
               ? new InvalidArgument(
                   "max_delay_ms", "requires unique_key, and on_conflict set to replace")
               : options.maxDelayMillis() < options.delayMillis()
@@ -285,9 +281,7 @@ public final class RequestValidator {
   }
 
   private static @Nullable InvalidArgument keep(PublishOptions options) {
-    if (options.uniqueKey().isEmpty() && !options.isIdKey()) {
-      return new InvalidArgument("keep_ms", "requires unique_key or id_as_key");
-    }
+
     return options.keepMillis() > Publication.KEEP_MILLIS_MAX
         ? exceeded(
             "keep_ms", "milliseconds (7 days)", Publication.KEEP_MILLIS_MAX, options.keepMillis())
@@ -315,6 +309,9 @@ public final class RequestValidator {
           "milliseconds (one day)",
           Recurrence.JITTER_MILLIS_MAX,
           rule.jitterMillis());
+    }
+    if (rule.catchUpMillis() > Publication.MILLIS_MAX) {
+      return duration("repeat.catch_up_ms", rule.catchUpMillis());
     }
     if (!rule.isInterval()) {
       InvalidArgument problem = size("repeat.cron", rule.cron(), RULE_BYTES_MAX);
@@ -358,12 +355,41 @@ public final class RequestValidator {
   public static @Nullable Rejection lookup(Lookup request) {
     Rejection problem = existingQueue("queue", request.queue());
     if (problem == null) {
-      problem = uniqueKeys("unique_key", List.of(request.uniqueKey()));
+      problem =
+          request.messageId().isEmpty()
+              ? uniqueKeys("unique_key", List.of(request.uniqueKey()))
+              : messageIds(
+                  "message_id", List.of(request.messageId()), !request.uniqueKey().isEmpty());
     }
     if (problem == null && request.waitMillis() > Lookup.WAIT_MILLIS_MAX) {
       problem = exceeded("wait_ms", "milliseconds", Lookup.WAIT_MILLIS_MAX, request.waitMillis());
     }
     return problem == null ? tenant(request.tenant()) : problem;
+  }
+
+  /** Checks all fields of a cancellation. */
+  public static @Nullable Rejection cancel(CancelRequest request) {
+    Rejection problem = existingQueue("queue", request.queue());
+    if (problem == null) {
+      problem =
+          request.messageIds().isEmpty()
+              ? uniqueKeys("unique_keys", request.uniqueKeys())
+              : messageIds("message_ids", request.messageIds(), !request.uniqueKeys().isEmpty());
+    }
+    return problem == null ? tenant(request.tenant()) : problem;
+  }
+
+  private static @Nullable InvalidArgument messageIds(
+      String field, List<String> ids, boolean hasKeys) {
+    if (hasKeys) {
+      return new InvalidArgument(field, "cannot be combined with a unique key");
+    }
+    if (ids.size() > CancelRequest.JOBS_MAX) {
+      return exceeded(field, "IDs", CancelRequest.JOBS_MAX, ids.size());
+    }
+    return ids.stream().allMatch(id -> MessageId.parse(id).isPresent())
+        ? null
+        : new InvalidArgument(field, "must be the ID of a message, a UUID with hyphens");
   }
 
   /** Checks the size of the result of a job. */
@@ -419,8 +445,8 @@ public final class RequestValidator {
     if (keys.isEmpty() || keys.contains("")) {
       return new InvalidArgument(field, "a unique key is required");
     }
-    if (keys.size() > CancelRequest.KEYS_MAX) {
-      return exceeded(field, "keys", CancelRequest.KEYS_MAX, keys.size());
+    if (keys.size() > CancelRequest.JOBS_MAX) {
+      return exceeded(field, "keys", CancelRequest.JOBS_MAX, keys.size());
     }
     for (String key : keys) {
       InvalidArgument problem = size(field, key, PublishOptions.UNIQUE_KEY_BYTES_MAX);

@@ -1,7 +1,9 @@
 package dev.vez.engine.admission;
 
+import dev.vez.domain.id.MessageId;
+import dev.vez.domain.message.JobRef;
 import dev.vez.domain.message.RequestedTenantParser;
-import dev.vez.domain.record.UniqueKeyState;
+import dev.vez.domain.record.JobDetails;
 
 /**
  * Scopes unique keys and idempotency keys to a tenant. The state machine only knows strings that
@@ -29,7 +31,7 @@ public final class ScopedKey {
    * a schedule's run.
    */
   public static String keyOf(String scoped) {
-    if (UniqueKeyState.Schedule.isRunKey(scoped)) {
+    if (JobDetails.Schedule.isRunKey(scoped)) {
       return "";
     }
     int end = scoped.indexOf(END_OF_LENGTH);
@@ -40,5 +42,15 @@ public final class ScopedKey {
   public static String tenantOf(String scoped) {
     return scoped.substring(
         scoped.indexOf(END_OF_LENGTH) + 1, scoped.length() - keyOf(scoped).length());
+  }
+
+  /** Names the jobs of a tenant with a key. If there are none, the key may be the ID of a job. */
+  public static JobRef jobByKey(String tenant, String key) {
+    return new JobRef(of(tenant, key), MessageId.parse(key).orElse(null), tenant);
+  }
+
+  /** Names the job with a valid ID, if it has this tenant; empty for any tenant. */
+  public static JobRef jobById(String tenant, String id) {
+    return new JobRef("", MessageId.parse(id).orElseThrow(), tenant);
   }
 }

@@ -57,9 +57,7 @@ record EntryDeliveries(List<Step> steps, Map<MessagePosition, Bytes> readAhead) 
           } else {
             steps.add(
                 new Step.HandOut(
-                    session.subscription(),
-                    deliver,
-                    payloadCache.find(deliver.message().published())));
+                    session.subscription(), deliver, payloadCache.find(deliver.message())));
           }
         }
         case CloseConsumer close -> {

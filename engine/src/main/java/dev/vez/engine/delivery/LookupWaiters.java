@@ -1,10 +1,11 @@
 package dev.vez.engine.delivery;
 
+import dev.vez.domain.id.MessageId;
 import dev.vez.domain.id.QueueId;
+import dev.vez.domain.record.JobDetails;
+import dev.vez.domain.record.JobRecord;
 import dev.vez.domain.record.Mutation;
 import dev.vez.domain.record.RecordKey;
-import dev.vez.domain.record.UniqueKeyRecord;
-import dev.vez.domain.record.UniqueKeyState;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -15,37 +16,34 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Callers that wait for a message with a unique key to finish. A woken waiter just looks up the
- * unique key again, so spurious wakeups are harmless. Thread-safe.
+ * Callers that wait for a tracked job to finish. A woken waiter just looks up the job again, so
+ * spurious wakeups are harmless. Thread-safe.
  */
 public final class LookupWaiters {
 
-  private final Map<QueueId, Map<String, Set<Runnable>>> waiters = new LinkedHashMap<>();
+  private final Map<QueueId, Map<MessageId, Set<Runnable>>> waiters = new LinkedHashMap<>();
 
   LookupWaiters() {}
 
   /**
-   * Completes with true when the message with this unique key may have ended. To stop waiting,
-   * complete the result yourself.
+   * Completes {@code woken} with true when a job may have ended. To stop waiting, complete it
+   * yourself.
    */
-  public synchronized CompletableFuture<Boolean> add(QueueId queue, String uniqueKey) {
-    CompletableFuture<Boolean> woken = new CompletableFuture<>();
+  public synchronized void add(QueueId queue, MessageId job, CompletableFuture<Boolean> woken) {
     Runnable waiter = () -> woken.complete(true);
     waiters
         .computeIfAbsent(queue, _ -> new LinkedHashMap<>())
-        .computeIfAbsent(uniqueKey, _ -> new LinkedHashSet<>())
+        .computeIfAbsent(job, _ -> new LinkedHashSet<>())
         .add(waiter);
-    var _ = woken.thenRun(() -> remove(queue, uniqueKey, waiter));
-    return woken;
+    var _ = woken.thenRun(() -> remove(queue, job, waiter));
   }
 
-  private synchronized void remove(QueueId queue, String uniqueKey, Runnable waiter) {
+  private synchronized void remove(QueueId queue, MessageId job, Runnable waiter) {
     waiters.computeIfPresent(
         queue,
-        (_, uniqueKeys) -> {
-          uniqueKeys.computeIfPresent(
-              uniqueKey, (_, all) -> all.remove(waiter) && all.isEmpty() ? null : all);
-          return uniqueKeys.isEmpty() ? null : uniqueKeys;
+        (_, jobs) -> {
+          jobs.computeIfPresent(job, (_, all) -> all.remove(waiter) && all.isEmpty() ? null : all);
+          return jobs.isEmpty() ? null : jobs;
         });
   }
 
@@ -57,11 +55,11 @@ public final class LookupWaiters {
     List<Runnable> woken = new ArrayList<>();
     for (Mutation mutation : mutations) {
       switch (mutation) {
-        case Mutation.Put(UniqueKeyRecord record, _)
-            when record.state() instanceof UniqueKeyState.Outcome ->
-            woken.addAll(of(record.queue()).getOrDefault(record.uniqueKey(), Set.of()));
-        case Mutation.Remove(RecordKey.OfUniqueKey(var queue, var uniqueKey)) ->
-            woken.addAll(of(queue).getOrDefault(uniqueKey, Set.of()));
+        case Mutation.Put(JobRecord record, _)
+            when record.details() instanceof JobDetails.Outcome ->
+            woken.addAll(of(record.queue()).getOrDefault(record.id(), Set.of()));
+        case Mutation.Remove(RecordKey.OfJob(var queue, var job)) ->
+            woken.addAll(of(queue).getOrDefault(job, Set.of()));
         case Mutation.RemoveQueue(var queue) -> of(queue).values().forEach(woken::addAll);
         case Mutation.Put _, Mutation.Remove _ -> {}
       }
@@ -69,7 +67,7 @@ public final class LookupWaiters {
     return woken.isEmpty() ? null : () -> woken.forEach(Runnable::run);
   }
 
-  private Map<String, Set<Runnable>> of(QueueId queue) {
+  private Map<MessageId, Set<Runnable>> of(QueueId queue) {
     return waiters.getOrDefault(queue, Map.of());
   }
 
@@ -77,7 +75,7 @@ public final class LookupWaiters {
   void wakeAll() {
     List<Runnable> woken = new ArrayList<>();
     synchronized (this) {
-      waiters.values().forEach(uniqueKeys -> uniqueKeys.values().forEach(woken::addAll));
+      waiters.values().forEach(jobs -> jobs.values().forEach(woken::addAll));
     }
     woken.forEach(Runnable::run);
   }

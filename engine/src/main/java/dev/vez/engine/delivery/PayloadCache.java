@@ -2,6 +2,7 @@ package dev.vez.engine.delivery;
 
 import dev.vez.domain.id.MessagePosition;
 import dev.vez.domain.message.Bytes;
+import dev.vez.domain.message.MessageMetadata;
 import dev.vez.domain.record.DelayedMessageRecord;
 import dev.vez.domain.record.Mutation;
 import dev.vez.domain.record.PayloadRecord;
@@ -60,6 +61,11 @@ final class PayloadCache {
       bytes += size;
       evict();
     }
+  }
+
+  /** Returns null for the run of a schedule, whose payload can change from lease to lease. */
+  @Nullable Bytes find(MessageMetadata message) {
+    return message.traits().run() == null ? find(message.published()) : null;
   }
 
   /** Returns a payload that does not keep its entry in memory. */

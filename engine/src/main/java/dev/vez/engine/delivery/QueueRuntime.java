@@ -27,6 +27,7 @@ import dev.vez.domain.queue.stats.LongestWaits;
 import dev.vez.domain.queue.stats.QueueCondition;
 import dev.vez.domain.record.DirectoryRecord;
 import dev.vez.domain.record.Mutation;
+import dev.vez.domain.record.Sweep;
 import dev.vez.domain.statemachine.ApplyResult;
 import dev.vez.domain.statemachine.LogEntry;
 import dev.vez.engine.activity.Activity;
@@ -89,7 +90,7 @@ public final class QueueRuntime {
   private final ReplicatedStateMachine<QueueStateMachine> replica;
   private final SerialExecutor deliveryExecutor;
   private final PayloadCache payloadCache;
-  private final CompletionWaiters<SweepId, Long> sweeps = new CompletionWaiters<>();
+  private final CompletionWaiters<SweepId, Sweep> sweeps = new CompletionWaiters<>();
   private final CompletionWaiters<SweepId, TenantErased> erasures = new CompletionWaiters<>();
   private final LookupWaiters lookupWaiters = new LookupWaiters();
   private final GroupPorts ports;
@@ -317,8 +318,8 @@ public final class QueueRuntime {
    * ended and this is durable. Must be called while the request that started it is answered, which
    * happens before the effects of any later entry.
    */
-  public CompletionStage<Result<Long>> whenSwept(SweepId id) {
-    return sweeps.add(id);
+  public <T> CompletionStage<Result<T>> whenSwept(SweepId id, Function<Sweep, T> summary) {
+    return sweeps.add(id).thenApply(result -> result.map(summary));
   }
 
   /** As {@link #whenSwept}, for the erasure of a tenant. */
@@ -326,7 +327,7 @@ public final class QueueRuntime {
     return erasures.add(id);
   }
 
-  /** The callers that wait for the end of a message with a unique key. */
+  /** The callers that wait for the end of a job. */
   public LookupWaiters lookupWaiters() {
     return lookupWaiters;
   }
@@ -334,7 +335,7 @@ public final class QueueRuntime {
   private void reportCompleted(List<Effect> effects) {
     for (Effect effect : effects) {
       if (effect instanceof SweepFinished(_, var sweep)) {
-        sweeps.report(sweep.id(), Result.accepted(sweep.changed()));
+        sweeps.report(sweep.id(), Result.accepted(sweep));
       } else if (effect instanceof TenantErased erased) {
         erasures.report(erased.id(), Result.accepted(erased));
       }

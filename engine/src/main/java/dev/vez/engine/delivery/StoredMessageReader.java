@@ -50,7 +50,7 @@ final class StoredMessageReader {
 
   /** The payload of a message, empty if the message no longer exists. */
   Optional<Bytes> payload(QueueId queue, MessageMetadata message) {
-    Bytes cached = payloadCache.find(message.published());
+    Bytes cached = payloadCache.find(message);
     return cached == null
         ? read(() -> store.readPayload(queue, message.published()))
         : Optional.of(cached);

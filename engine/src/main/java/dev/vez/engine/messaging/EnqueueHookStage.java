@@ -5,8 +5,6 @@ import dev.vez.domain.config.Setting;
 import dev.vez.domain.config.Settings;
 import dev.vez.domain.config.SharedLimitsSetting;
 import dev.vez.domain.config.Target;
-import dev.vez.domain.id.MessageId;
-import dev.vez.domain.message.OnConflict;
 import dev.vez.domain.message.Publication;
 import dev.vez.engine.admission.RequestValidator;
 import dev.vez.engine.catalogue.QueueDescriptor;
@@ -184,12 +182,8 @@ final class EnqueueHookStage {
     long nowMillis = clock.wallMillis();
     PublishOptions requested = call.next().options();
     if (requested.recurrence() == null) {
-      MessageId id = ids.next();
       PublishOptions options = requested.orElse(output.options());
-      if (options.isIdKey() && options.uniqueKey().isEmpty()) {
-        options = options.withKey(id.toString(), OnConflict.FAIL);
-      }
-      call.resolveNext(id, output, rules.publication(tenant, options), rules, nowMillis);
+      call.resolveNext(ids.next(), output, rules.publication(tenant, options), rules, nowMillis);
       return null;
     }
     problem = rules.tooFrequent(requested.recurrence(), content.encoded().size());

@@ -3,6 +3,8 @@ package dev.vez.engine.messaging;
 import dev.vez.domain.command.Command;
 import dev.vez.domain.command.CommandOutcome;
 import dev.vez.domain.command.Tick;
+import dev.vez.domain.message.JobRef;
+import dev.vez.domain.queue.QueueQueries;
 import dev.vez.domain.queue.stats.JobStatus;
 import dev.vez.engine.admission.ScopedKey;
 import dev.vez.engine.catalogue.QueueDescriptor;
@@ -21,7 +23,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Looks up the status, progress and result of a message with a unique key, and waits for its end.
+ * Looks up the status, progress and result of a tracked job, and waits for its end.
  *
  * <p>Lookups are linearizable. After the read, each commits an empty command. That proves that this
  * node was still the leader, and that what it has read is durable.
@@ -61,7 +63,9 @@ final class LookupService {
     Call call =
         new Call(
             queue,
-            ScopedKey.of(request.tenant(), request.uniqueKey()),
+            request.messageId().isEmpty()
+                ? ScopedKey.jobByKey(request.tenant(), request.uniqueKey())
+                : ScopedKey.jobById(request.tenant(), request.messageId()),
             clock.monotonicNanos() + TimeUnit.MILLISECONDS.toNanos(request.waitMillis()),
             request.cancelled().toCompletableFuture());
     call.read();
@@ -71,32 +75,35 @@ final class LookupService {
   private final class Call extends PendingRequest<JobStatus> {
 
     private final QueueDescriptor queue;
-    private final String uniqueKey;
+    private final JobRef job;
     private final long deadlineNanos;
     private final CompletableFuture<Void> cancelled;
 
     /** Empty if the queue has been deleted. */
     private Optional<JobStatus> status = Optional.empty();
 
-    Call(
-        QueueDescriptor queue,
-        String uniqueKey,
-        long deadlineNanos,
-        CompletableFuture<Void> cancelled) {
+    Call(QueueDescriptor queue, JobRef job, long deadlineNanos, CompletableFuture<Void> cancelled) {
       this.queue = queue;
-      this.uniqueKey = uniqueKey;
+      this.job = job;
       this.deadlineNanos = deadlineNanos;
       this.cancelled = cancelled;
     }
 
-    /** Registers the waiter first, so that it cannot miss an end that follows the read. */
     void read() {
-      CompletableFuture<Boolean> ended = group.lookupWaiters().add(queue.id(), uniqueKey);
+      CompletableFuture<Boolean> ended = new CompletableFuture<>();
       var _ =
           group
-              .<Optional<JobStatus>>ask(
-                  queries -> queries.status(queue.id(), uniqueKey, group.logTimeMicros()))
+              .<Optional<JobStatus>>ask(queries -> read(queries, ended))
               .thenAccept(result -> onRead(result, ended));
+    }
+
+    /** Registers the waiter before the next entry is applied, so that it cannot miss the end. */
+    private Optional<JobStatus> read(QueueQueries queries, CompletableFuture<Boolean> ended) {
+      Optional<JobStatus> found = queries.status(queue.id(), job, group.logTimeMicros());
+      found
+          .map(JobStatus::message)
+          .ifPresent(message -> group.lookupWaiters().add(queue.id(), message.id(), ended));
+      return found;
     }
 
     private void onRead(Result<Optional<JobStatus>> result, CompletableFuture<Boolean> ended) {
@@ -137,7 +144,7 @@ final class LookupService {
 
     @Override
     public String tenant() {
-      return ScopedKey.tenantOf(uniqueKey);
+      return job.owner();
     }
 
     @Override
@@ -147,8 +154,15 @@ final class LookupService {
 
     @Override
     public void answered(CommandOutcome outcome) {
-      status.ifPresentOrElse(
-          this::accept, () -> refused(new Rejection.QueueNotFound(queue.name())));
+      Rejection problem =
+          status.isEmpty()
+              ? new Rejection.QueueNotFound(queue.name())
+              : status.get().message() == null ? PublishRules.missingTenant(queue, job) : null;
+      if (problem == null) {
+        accept(status.orElseThrow());
+      } else {
+        refused(problem);
+      }
     }
 
     /** A lookup changes nothing, so the next leader can repeat it. */

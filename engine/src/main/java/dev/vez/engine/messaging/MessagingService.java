@@ -60,8 +60,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Service for producers and consumers. */
@@ -170,13 +172,7 @@ public final class MessagingService implements Messaging, HookEffectHandler {
 
   @Override
   public CompletionStage<Result<List<CancelMessages.Result>>> cancel(CancelRequest request) {
-    Rejection refusal = refusal(RequestValidator.existingQueue("queue", request.queue()));
-    if (refusal == null) {
-      refusal = RequestValidator.uniqueKeys("unique_keys", request.uniqueKeys());
-    }
-    if (refusal == null) {
-      refusal = RequestValidator.tenant(request.tenant());
-    }
+    Rejection refusal = refusal(RequestValidator.cancel(request));
     if (refusal != null) {
       return rejected(refusal);
     }
@@ -186,14 +182,18 @@ public final class MessagingService implements Messaging, HookEffectHandler {
         : submitted(
             new PendingSettlement.Cancellation(
                 queue,
-                request.uniqueKeys().stream()
-                    .map(key -> ScopedKey.of(request.tenant(), key))
+                Stream.concat(
+                        request.uniqueKeys().stream()
+                            .map(key -> ScopedKey.jobByKey(request.tenant(), key)),
+                        request.messageIds().stream()
+                            .map(id -> ScopedKey.jobById(request.tenant(), id)))
                     .toList(),
                 request.isBound() ? request.tenant() : ""));
   }
 
   @Override
-  public CompletionStage<Result<DeclareSchedules.Declared>> declareSchedules(PublishInput input) {
+  public CompletionStage<Result<DeclareSchedules.Declared>> declareSchedules(
+      PublishInput input, boolean isForced) {
     Rejection refusal = refusal(PendingDeclaration.check(input, checks));
     if (refusal != null) {
       return rejected(refusal);
@@ -202,12 +202,28 @@ public final class MessagingService implements Messaging, HookEffectHandler {
     if (queue == null) {
       return notFound(input.queue(), null);
     }
+    long hash = PendingDeclaration.hashOf(input);
+    if (isForced) {
+      return declare(queue, input, hash, DeclareSchedules.Mode.FORCE);
+    }
+    // Each worker repeats its declaration, so the schedules only enter the log if they apply.
+    return Result.then(
+        submitted(new PendingSettlement.Renewal(queue, hash)),
+        renewed ->
+            renewed
+                .<CompletionStage<Result<DeclareSchedules.Declared>>>map(
+                    it -> CompletableFuture.completedFuture(Result.accepted(it)))
+                .orElseGet(() -> declare(queue, input, hash, DeclareSchedules.Mode.DECLARE)));
+  }
+
+  private CompletionStage<Result<DeclareSchedules.Declared>> declare(
+      QueueDescriptor queue, PublishInput input, long hash, DeclareSchedules.Mode mode) {
     Rejection full = PendingDeclaration.isSmall(input) ? null : disk.refusal(queue.client());
     if (full != null) {
       return rejected(full);
     }
     PendingPublish publish = new PendingPublish(queue, input, limits, nameMemory, batches);
-    PendingDeclaration call = PendingDeclaration.of(publish);
+    PendingDeclaration call = PendingDeclaration.of(publish, hash, mode);
     enqueueHooks.enter(publish, () -> call.submit(group));
     return call;
   }
@@ -349,6 +365,9 @@ public final class MessagingService implements Messaging, HookEffectHandler {
   private CompletionStage<Result<Settled>> nack(QueueDescriptor queue, Settlement.Nack nack) {
     Verdict verdict = nack.verdict();
     Rejection problem = verdict == null ? null : Verdicts.check(verdict, limits);
+    if (problem == null && nack.backoffMillis() >= 0) {
+      problem = Verdicts.duration("backoff_ms", nack.backoffMillis());
+    }
     if (problem != null) {
       return rejected(problem);
     }
@@ -364,7 +383,8 @@ public final class MessagingService implements Messaging, HookEffectHandler {
             nack.report(),
             Utf8.cut(nack.stackTrace(), NackMessage.STACK_TRACE_BYTES_MAX),
             nack.isAbandoned(),
-            Utf8.cut(nack.jobType(), RequestValidator.TYPE_BYTES_MAX));
+            Utf8.cut(nack.jobType(), RequestValidator.TYPE_BYTES_MAX),
+            nack.backoffMillis());
     return verdict == null
         ? nackWithScript(queue, command)
         : submitted(new PendingSettlement.Nack(queue, command));

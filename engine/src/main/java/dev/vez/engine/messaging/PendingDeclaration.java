@@ -3,17 +3,22 @@ package dev.vez.engine.messaging;
 import dev.vez.domain.command.CommandOutcome;
 import dev.vez.domain.command.DeclareSchedules;
 import dev.vez.domain.command.PublishMessages;
-import dev.vez.domain.message.UniqueKeyClaim;
+import dev.vez.domain.hash.XxHash64;
+import dev.vez.domain.message.Bytes;
+import dev.vez.domain.message.Recurrence;
 import dev.vez.engine.admission.RequestValidator;
 import dev.vez.engine.admission.ScopedKey;
 import dev.vez.engine.delivery.QueueRuntime;
 import dev.vez.engine.group.PendingRequest;
 import dev.vez.ports.api.PublishInput;
+import dev.vez.ports.delivery.PublishOptions;
 import dev.vez.ports.limit.Client;
 import dev.vez.ports.result.Rejection;
 import dev.vez.ports.result.Result;
+import java.nio.charset.StandardCharsets;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -27,13 +32,18 @@ final class PendingDeclaration extends PendingRequest<DeclareSchedules.Declared>
 
   private final PendingPublish publish;
 
-  private PendingDeclaration(PendingPublish publish) {
+  private final long hash;
+  private final DeclareSchedules.Mode mode;
+
+  private PendingDeclaration(PendingPublish publish, long hash, DeclareSchedules.Mode mode) {
     this.publish = publish;
+    this.hash = hash;
+    this.mode = mode;
   }
 
   /** Wraps a publish that is never submitted itself. If that is rejected, so is the declaration. */
-  static PendingDeclaration of(PendingPublish publish) {
-    PendingDeclaration call = new PendingDeclaration(publish);
+  static PendingDeclaration of(PendingPublish publish, long hash, DeclareSchedules.Mode mode) {
+    PendingDeclaration call = new PendingDeclaration(publish, hash, mode);
     var _ =
         publish.thenAccept(
             result -> {
@@ -51,6 +61,27 @@ final class PendingDeclaration extends PendingRequest<DeclareSchedules.Declared>
   static boolean isSmall(PublishInput input) {
     return input.messages().stream().mapToLong(each -> each.content().encoded().size()).sum()
         <= SMALL_BYTES_MAX;
+  }
+
+  /** Identifies a valid declaration by its content, in whichever order it lists its schedules. */
+  static long hashOf(PublishInput input) {
+    long sum = 0;
+    for (PublishInput.Message each : input.messages()) {
+      PublishOptions options = each.options();
+      Recurrence rule = Objects.requireNonNull(options.recurrence());
+      List<?> parts =
+          List.of(
+              XxHash64.of(each.content().encoded()),
+              options.uniqueKey(),
+              options.ttlMillis(),
+              rule.everyMillis(),
+              rule.cron(),
+              rule.zone(),
+              rule.jitterMillis(),
+              rule.catchUpMillis());
+      sum += XxHash64.of(Bytes.wrap(parts.toString().getBytes(StandardCharsets.UTF_8)));
+    }
+    return sum == 0 ? 1 : sum;
   }
 
   /** Returns the problem of a request, or null. */
@@ -111,7 +142,8 @@ final class PendingDeclaration extends PendingRequest<DeclareSchedules.Declared>
   @Override
   public DeclareSchedules command() {
     PublishMessages resolved = publish.command();
-    return new DeclareSchedules(resolved.queue(), resolved.messages(), resolved.tenantBytesMax());
+    return new DeclareSchedules(
+        resolved.queue(), resolved.messages(), resolved.tenantBytesMax(), hash, mode);
   }
 
   @Override
@@ -135,8 +167,10 @@ final class PendingDeclaration extends PendingRequest<DeclareSchedules.Declared>
     publish.releaseKeys();
     switch ((DeclareSchedules.Outcome) outcome) {
       case DeclareSchedules.Declared declared -> accept(declared);
-      case DeclareSchedules.Conflict(var claim) ->
-          refused(new Rejection.UniqueKeyConflict(claim, UniqueKeyClaim.Kind.SCHEDULE));
+      case DeclareSchedules.Conflict(var claim, var rejected) ->
+          refused(new Rejection.UniqueKeyConflict(claim, rejected));
+      case DeclareSchedules.NotCurrent() ->
+          throw new IllegalStateException("Only a renewal has this outcome");
       case DeclareSchedules.TooManyTenants() -> refused(publish.tooManyTenants());
       case CommandOutcome.QueueNotFound() ->
           refused(new Rejection.QueueNotFound(publish.queue().name()));

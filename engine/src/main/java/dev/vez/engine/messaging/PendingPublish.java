@@ -9,6 +9,8 @@ import dev.vez.domain.message.Bytes;
 import dev.vez.domain.message.NewMessage;
 import dev.vez.domain.message.Publication;
 import dev.vez.domain.message.RetryKey;
+import dev.vez.domain.message.Tracking;
+import dev.vez.domain.record.JobDetails;
 import dev.vez.engine.admission.RequestLimits;
 import dev.vez.engine.admission.ScopedKey;
 import dev.vez.engine.admission.Utf8;
@@ -52,6 +54,12 @@ final class PendingPublish extends PendingRequest<List<Result<PublishedMessage>>
 
   /** Backlogs shrink only as fast as consumers work. */
   private static final long BACKLOG_RETRY_AFTER_MILLIS = 1_000;
+
+  static final Rejection TOO_DEEP =
+      new Rejection.InvalidArgument(
+          "batch",
+          "batches can be nested at most %d deep. To work through pages, publish the job for the next page as a member of the same batch"
+              .formatted(JobDetails.Batch.DEPTH_MAX));
 
   private final QueueDescriptor queue;
   private final PublishInput input;
@@ -182,6 +190,11 @@ final class PendingPublish extends PendingRequest<List<Result<PublishedMessage>>
                 rules.idempotencyKey(tenant, next().idempotencyKey()))
             .with(publication)
             .inLane(lane);
+    boolean isTracked = next().options().isTracked() || !publication.uniqueKey().isEmpty();
+    String type = isTracked ? next().content().type() : "";
+    if (isTracked) {
+      message = message.with(new Tracking(tenant, type));
+    }
     int size =
         COMMAND_BYTES
             + message.payload().size()
@@ -189,6 +202,7 @@ final class PendingPublish extends PendingRequest<List<Result<PublishedMessage>>
             + (int) Utf8.sizeOf(publication.uniqueKey())
             + (publication instanceof Publication.Schedule it ? it.rule().cron().length() : 0)
             + (int) Utf8.sizeOf(lane)
+            + (isTracked ? (int) Utf8.sizeOf(tenant + type) : 0)
             + (joined == null ? 0 : COMMAND_BYTES + (int) Utf8.sizeOf(tenant + joined.uniqueKey()))
             + outputBytes;
     if (bytes + size > bytesMax && !messages.isEmpty()) {
@@ -203,7 +217,10 @@ final class PendingPublish extends PendingRequest<List<Result<PublishedMessage>>
     results.add(
         Result.accepted(
             new PublishedMessage(
-                id, PublishedMessage.Status.CREATED, ScopedKey.keyOf(publication.uniqueKey()))));
+                id,
+                PublishedMessage.Status.CREATED,
+                ScopedKey.keyOf(publication.uniqueKey()),
+                isTracked)));
     bytes += size;
   }
 
@@ -339,13 +356,15 @@ final class PendingPublish extends PendingRequest<List<Result<PublishedMessage>>
       case PublishMessages.MessageOutcome.Accepted() -> Result.accepted(resolved);
       case PublishMessages.MessageOutcome.Replaced() ->
           Result.accepted(resolved.as(resolved.id(), PublishedMessage.Status.REPLACED));
+      case PublishMessages.MessageOutcome.Updated(var schedule) ->
+          Result.accepted(resolved.as(schedule, PublishedMessage.Status.REPLACED));
       case PublishMessages.MessageOutcome.Skipped(var holder) ->
           Result.accepted(resolved.as(holder, PublishedMessage.Status.SKIPPED));
-      case PublishMessages.MessageOutcome.Conflict(var claim, var kind) ->
-          Result.rejected(new Rejection.UniqueKeyConflict(claim, kind));
-      case PublishMessages.MessageOutcome.DuplicateKey(var first, var isKeyWrong) ->
+      case PublishMessages.MessageOutcome.Conflict(var claim, var rejected) ->
+          Result.rejected(new Rejection.UniqueKeyConflict(claim, rejected));
+      case PublishMessages.MessageOutcome.DuplicateKey(var first, var isUntracked) ->
           Result.accepted(
-              isKeyWrong
+              isUntracked
                   ? new PublishedMessage(first, PublishedMessage.Status.DUPLICATE, "")
                   : resolved.as(first, PublishedMessage.Status.DUPLICATE));
       case PublishMessages.MessageOutcome.RetriedRequest(var first) ->
@@ -354,6 +373,7 @@ final class PendingPublish extends PendingRequest<List<Result<PublishedMessage>>
           Result.rejected(new Rejection.TenantBacklogFull(max, part, BACKLOG_RETRY_AFTER_MILLIS));
       case PublishMessages.MessageOutcome.BatchClosed() ->
           Result.rejected(new Rejection.BatchClosed());
+      case PublishMessages.MessageOutcome.TooDeep() -> Result.rejected(TOO_DEEP);
       case PublishMessages.MessageOutcome.TooManyTenants() -> Result.rejected(tooManyTenants());
     };
   }

@@ -6,12 +6,15 @@ import dev.vez.domain.command.CancelMessages;
 import dev.vez.domain.command.CloseBatch;
 import dev.vez.domain.command.Command;
 import dev.vez.domain.command.CommandOutcome;
+import dev.vez.domain.command.DeclareSchedules;
 import dev.vez.domain.command.ExtendLease;
 import dev.vez.domain.command.NackMessage;
 import dev.vez.domain.command.NackVerdict;
+import dev.vez.domain.command.PublishMessages;
 import dev.vez.domain.command.ReleaseLeases;
 import dev.vez.domain.id.MessageId;
 import dev.vez.domain.message.BatchRef;
+import dev.vez.domain.message.JobRef;
 import dev.vez.domain.message.LimitAmount;
 import dev.vez.domain.message.WorkReport;
 import dev.vez.engine.admission.ScopedKey;
@@ -29,6 +32,7 @@ import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
@@ -41,7 +45,7 @@ abstract class PendingSettlement<T> extends PendingRequest<T> {
   /** Approximate size of an amount in a log entry, without its shared limit. */
   private static final int AMOUNT_BYTES = 16;
 
-  private final QueueDescriptor queue;
+  final QueueDescriptor queue;
   private final Command command;
 
   private PendingSettlement(QueueDescriptor queue, Command command) {
@@ -317,15 +321,21 @@ abstract class PendingSettlement<T> extends PendingRequest<T> {
 
   static final class Cancellation extends PendingSettlement<List<CancelMessages.Result>> {
 
+    private static final int ID_BYTES = 24;
+
     private final int bytes;
-    private final int uniqueKeys;
+    private final List<JobRef> jobs;
     private final String boundTenant;
 
-    Cancellation(QueueDescriptor queue, List<String> uniqueKeys, String boundTenant) {
-      super(queue, new CancelMessages(queue.id(), uniqueKeys));
+    Cancellation(QueueDescriptor queue, List<JobRef> jobs, String boundTenant) {
+      super(queue, new CancelMessages(queue.id(), jobs));
       this.boundTenant = boundTenant;
-      this.uniqueKeys = uniqueKeys.size();
-      this.bytes = COMMAND_BYTES + uniqueKeys.stream().mapToInt(String::length).sum();
+      this.jobs = jobs;
+      this.bytes =
+          COMMAND_BYTES
+              + jobs.stream()
+                  .mapToInt(job -> ID_BYTES + job.uniqueKey().length() + job.owner().length())
+                  .sum();
     }
 
     @Override
@@ -340,13 +350,26 @@ abstract class PendingSettlement<T> extends PendingRequest<T> {
 
     @Override
     public int messages() {
-      return uniqueKeys;
+      return jobs.size();
     }
 
     @Override
     public void answered(CommandOutcome outcome) {
       switch ((CancelMessages.Outcome) outcome) {
-        case CancelMessages.PerKey(var results) -> accept(results);
+        case CancelMessages.PerKey(var results) -> {
+          Rejection problem = PublishRules.missingTenant(queue, jobs.getFirst());
+          if (problem != null
+              && results.stream().allMatch(CancelMessages.Result.NOT_FOUND::equals)) {
+            refused(problem);
+          } else {
+            accept(results);
+          }
+        }
+        case CancelMessages.Declared() ->
+            refused(
+                new Rejection.InvalidArgument(
+                    jobs.getFirst().uniqueKey().isEmpty() ? "message_ids" : "unique_keys",
+                    "a declared schedule cannot be cancelled; remove it from the declaration, or pause it (vez schedule pause)"));
         case CommandOutcome.QueueNotFound() -> refused(queueNotFound());
       }
     }
@@ -426,6 +449,31 @@ abstract class PendingSettlement<T> extends PendingRequest<T> {
         case CommandOutcome.LeaseNotFound() -> refused(leaseNotFound(command.message()));
         case CommandOutcome.LeaseLost _ -> refused(leaseLost(command.message()));
         case CommandOutcome.QueueNotFound() -> refused(queueNotFound());
+      }
+    }
+  }
+
+  /** Holds a declaration of schedules. The result is empty if the declaration must be applied. */
+  static final class Renewal extends PendingSettlement<Optional<DeclareSchedules.Declared>> {
+
+    Renewal(QueueDescriptor queue, long hash) {
+      super(
+          queue,
+          new DeclareSchedules(
+              queue.id(), List.of(), PublishMessages.UNLIMITED, hash, DeclareSchedules.Mode.RENEW));
+    }
+
+    @Override
+    public int bytes() {
+      return COMMAND_BYTES;
+    }
+
+    @Override
+    public void answered(CommandOutcome outcome) {
+      switch (outcome) {
+        case DeclareSchedules.Declared declared -> accept(Optional.of(declared));
+        case DeclareSchedules.NotCurrent() -> accept(Optional.empty());
+        default -> refused(queueNotFound());
       }
     }
   }

@@ -3,10 +3,12 @@ package dev.vez.engine.messaging;
 import dev.vez.domain.config.Setting;
 import dev.vez.domain.config.Settings;
 import dev.vez.domain.config.SharedLimitsSetting;
+import dev.vez.domain.message.JobRef;
 import dev.vez.domain.message.OnConflict;
 import dev.vez.domain.message.Publication;
 import dev.vez.domain.message.Recurrence;
 import dev.vez.engine.admission.ScopedKey;
+import dev.vez.engine.catalogue.QueueDescriptor;
 import dev.vez.ports.delivery.PublishOptions;
 import dev.vez.ports.hooks.EnqueueHookOutput;
 import dev.vez.ports.result.Rejection;
@@ -80,6 +82,21 @@ record PublishRules(Settings settings, String boundTenant) {
     return null;
   }
 
+  /**
+   * Returns the rejection of a call by unique key that has found nothing because it lacks a tenant,
+   * or null. With a script, producers need not name the tenant that the queue requires.
+   */
+  static @Nullable Rejection missingTenant(QueueDescriptor queue, JobRef job) {
+    return !job.uniqueKey().isEmpty()
+            && job.owner().isEmpty()
+            && queue.settings().flag(Setting.REQUIRE_TENANT)
+            && queue.onEnqueue() == null
+        ? new Rejection.InvalidArgument(
+            "tenant",
+            "is required, because the queue has require_tenant set, and each tenant has its own unique keys")
+        : null;
+  }
+
   SharedLimitsSetting sharedLimits() {
     return SharedLimitsSetting.of(settings);
   }
@@ -103,9 +120,10 @@ record PublishRules(Settings settings, String boundTenant) {
     long delay = orDefault(requested.delayMillis(), Setting.DELAY);
     long ttl = orDefault(requested.ttlMillis(), Setting.TTL);
     if (key.isEmpty()) {
-      return delay == 0 && ttl == 0
+      return delay == 0 && ttl == 0 && requested.keepMillis() == 0
           ? Publication.Message.PLAIN
-          : new Publication.Message(delay, ttl, "", 0);
+          : new Publication.Message(
+              delay, ttl, "", 0, requested.keepMillis(), null, OnConflict.FAIL);
     }
     long maxDelay =
         requested.maxDelayMillis() == 0 ? 0 : Math.max(delay, requested.maxDelayMillis());

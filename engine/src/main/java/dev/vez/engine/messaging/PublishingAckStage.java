@@ -306,9 +306,10 @@ final class PublishingAckStage {
       String id = ack.message().id().toString();
       switch ((AckAndPublish.Outcome) outcome) {
         case AckAndPublish.Published _ -> finish(Settled.APPLIED);
-        case AckAndPublish.Dropped() -> finish(Settled.CANCELLED);
-        case AckAndPublish.Conflict(var claim, var kind) ->
-            refused(new Rejection.UniqueKeyConflict(claim, kind));
+        case AckAndPublish.Suppressed() -> finish(Settled.CANCELLED);
+        case AckAndPublish.TooDeep() -> refused(inAck(PendingPublish.TOO_DEEP));
+        case AckAndPublish.Conflict(var claim, var rejected) ->
+            refused(new Rejection.UniqueKeyConflict(claim, rejected));
         case AckAndPublish.Refused(var index, var isQueueMissing) ->
             refused(
                 isQueueMissing

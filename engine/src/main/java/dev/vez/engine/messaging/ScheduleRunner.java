@@ -8,7 +8,7 @@ import dev.vez.domain.id.QueueId;
 import dev.vez.domain.message.Bytes;
 import dev.vez.domain.message.MessageTraits;
 import dev.vez.domain.message.NewMessage;
-import dev.vez.domain.record.UniqueKeyState;
+import dev.vez.domain.record.JobDetails;
 import dev.vez.engine.admission.GroupDisk;
 import dev.vez.engine.admission.KeyedOperationLimit;
 import dev.vez.engine.admission.OperationLimit;
@@ -203,25 +203,32 @@ final class ScheduleRunner {
     }
 
     private void answer(ScheduleDue question, StoredMessage stored) {
-      UniqueKeyState.Schedule schedule = question.schedule();
+      JobDetails.Schedule schedule = question.schedule();
       long nowMillis = clock.wallMillis();
       if (schedule.requestedMicros() == 0
           && !schedule.rule().isInterval()
           && nowMillis < schedule.nextRunMillis()) {
-        add(question, null, schedule.plannedMillis(), nowMillis);
+        add(
+            question,
+            null,
+            new ScheduleTimes.Advance(false, schedule.plannedMillis(), 0),
+            nowMillis);
         return;
       }
-      switch (times.next(schedule.rule(), nowMillis - schedule.rule().offsetMillis())) {
-        case Result.Accepted<Long>(var nextMillis) -> {
+      switch (times.advance(schedule, nowMillis)) {
+        case Result.Accepted<ScheduleTimes.Advance>(var advance) when !advance.hasRun() ->
+            add(question, null, advance, nowMillis);
+        case Result.Accepted<ScheduleTimes.Advance>(var advance) -> {
           NewMessage run = runOf(question, stored, nowMillis);
           if (run != null) {
             String key = ScopedKey.keyOf(question.message().traits().uniqueKey());
             long plannedMillis =
                 schedule.requestedMicros() == 0 ? schedule.plannedMillis() : nowMillis;
-            add(question, run.as(new MessageTraits.Run(key, plannedMillis)), nextMillis, nowMillis);
+            add(question, run.as(new MessageTraits.Run(key, plannedMillis)), advance, nowMillis);
           }
         }
-        case Result.Rejected<Long>(var reason) -> warn(question, reason.toString());
+        case Result.Rejected<ScheduleTimes.Advance>(var reason) ->
+            warn(question, reason.toString());
       }
     }
 
@@ -264,16 +271,20 @@ final class ScheduleRunner {
     }
 
     private void add(
-        ScheduleDue question, @Nullable NewMessage run, long nextMillis, long nowMillis) {
+        ScheduleDue question,
+        @Nullable NewMessage run,
+        ScheduleTimes.Advance advance,
+        long nowMillis) {
       String uniqueKey = question.message().traits().uniqueKey();
       answers.add(
           new RunSchedules.Answer(
               uniqueKey,
-              question.message().id(),
+              question.message().published(),
               question.schedule().askMicros(),
               run,
-              nextMillis,
-              nextMillis + question.schedule().rule().offsetMillis() - nowMillis));
+              advance.nextMillis(),
+              advance.nextMillis() + question.schedule().rule().offsetMillis() - nowMillis,
+              advance.missed()));
       bytes += 2 * COMMAND_BYTES + 2 * uniqueKey.length();
     }
 

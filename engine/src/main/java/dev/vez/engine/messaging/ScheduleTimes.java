@@ -4,6 +4,7 @@ import dev.vez.domain.hash.XxHash64;
 import dev.vez.domain.message.Bytes;
 import dev.vez.domain.message.Publication;
 import dev.vez.domain.message.Recurrence;
+import dev.vez.domain.record.JobDetails;
 import dev.vez.domain.statemachine.MachineVersion;
 import dev.vez.engine.admission.ScopedKey;
 import dev.vez.ports.delivery.PublishOptions;
@@ -37,6 +38,9 @@ final class ScheduleTimes {
 
   /** Covers the minutes of an hour, or the hours of a day, and bounds the cost of a request. */
   private static final int INTERVALS_MAX = 64;
+
+  /** Bounds the cost of an answer. If a cron schedule has missed more times, it is asked again. */
+  private static final int MISSED_MAX = 100;
 
   private final CronParser parser;
   private final IntSupplier machineVersion;
@@ -123,7 +127,8 @@ final class ScheduleTimes {
         SPACES.matcher(rule.cron().strip()).replaceAll(" ").toUpperCase(Locale.ROOT),
         rule.zone().equals("UTC") ? "" : rule.zone(),
         rule.jitterMillis(),
-        offsetMillis);
+        offsetMillis,
+        rule.catchUpMillis());
   }
 
   /**
@@ -156,6 +161,52 @@ final class ScheduleTimes {
           "invalid expression \"%s\": %s; use five fields (minute, hour, day of month, month, day of week) such as \"0 2 * * *\""
               .formatted(rule.cron(), problem.getMessage()));
     }
+  }
+
+  /**
+   * How a due schedule continues.
+   *
+   * @param hasRun whether its planned time gets a run
+   * @param nextMillis its next planned time, in epoch milliseconds
+   * @param missed how many other planned times before that get no run
+   */
+  record Advance(boolean hasRun, long nextMillis, long missed) {}
+
+  /**
+   * Returns how a cron schedule continues whose planned time has come, or why its rule is invalid.
+   * The state machine decides that for intervals. If the schedule catches up, it passes the times
+   * that are too old, except for the last one that has come.
+   */
+  Result<Advance> advance(JobDetails.Schedule schedule, long nowMillis) {
+    Recurrence rule = schedule.rule();
+    long now = nowMillis - rule.offsetMillis();
+    return next(rule, now)
+        .map(
+            future -> {
+              if (rule.isInterval() || schedule.requestedMicros() != 0) {
+                return new Advance(true, future, 0);
+              }
+              long oldest = schedule.catchesUp() ? now - rule.catchUpMillis() : now;
+              long time = schedule.plannedMillis();
+              long following = following(rule, time);
+              long missed = 0;
+              for (; time < oldest && following <= now && missed < MISSED_MAX; missed++) {
+                time = following;
+                following = following(rule, time);
+              }
+              if (!schedule.catchesUp() && missed < MISSED_MAX) {
+                return new Advance(true, future, missed);
+              }
+              return missed == 0
+                  ? new Advance(true, following, 0)
+                  : new Advance(false, time, missed);
+            });
+  }
+
+  private long following(Recurrence validRule, long millis) {
+    return next(validRule, millis) instanceof Result.Accepted<Long>(var next)
+        ? next
+        : Long.MAX_VALUE;
   }
 
   /** Finds the next match, searching each period between two changes of the UTC offset in turn. */

@@ -35,7 +35,8 @@ final class Verdicts {
     };
   }
 
-  private static @Nullable InvalidArgument duration(String field, long millis) {
+  /** Returns why a duration is out of range, or null. */
+  static @Nullable InvalidArgument duration(String field, long millis) {
     return millis >= 0 && millis <= NackVerdict.Retry.DELAY_MILLIS_MAX
         ? null
         : new InvalidArgument(

@@ -4,13 +4,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.vez.domain.access.Grant;
 import dev.vez.domain.access.Permissions;
+import dev.vez.domain.command.CancelMessages;
 import dev.vez.domain.id.MessageId;
 import dev.vez.domain.message.LeasedMessage;
 import dev.vez.domain.message.OnConflict;
 import dev.vez.domain.message.WorkReport;
+import dev.vez.domain.queue.stats.JobStatus;
 import dev.vez.engine.RecordingSink;
 import dev.vez.engine.TestNode;
 import dev.vez.ports.api.Caller;
+import dev.vez.ports.api.CancelRequest;
+import dev.vez.ports.api.Lookup;
 import dev.vez.ports.api.Messaging;
 import dev.vez.ports.api.PublishInput;
 import dev.vez.ports.delivery.BatchKey;
@@ -27,10 +31,12 @@ import dev.vez.ports.result.Rejection;
 import dev.vez.ports.result.Result;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/** Permissions for acks that publish, and for batches of jobs. The caller may only use "rows". */
+/** Permissions for acks that publish, for batches and for IDs. The caller may only use "rows". */
 class CheckedBatchesTest {
   private static final BatchKey IN_MAIL =
       new BatchKey("mail", "import", new MessageId(1, 2).toString());
@@ -95,6 +101,33 @@ class CheckedBatchesTest {
     assertThat(node.summary("rows").depth()).isZero();
     node.accepted(of("acme").closeBatch("", batch, false));
     assertThat(node.summary("rows").depth()).isEqualTo(1);
+  }
+
+  @Test
+  void shouldFindOnlyTheJobsOfTheBoundTenantByTheirIds() {
+    var kept = new PublishInput.Message(CONTENT, "", PublishOptions.NONE.with(60_000, null));
+    List<String> ids =
+        Stream.of("acme", "other", "")
+            .map(tenant -> of(tenant).publish(PublishInput.of("rows", kept, 1)))
+            .map(call -> node.accepted(call.thenApply(Result::single)).id().toString())
+            .toList();
+    Messaging acme = of("acme");
+
+    assertThat(ids)
+        .map(id -> new Lookup("rows", "", "", id, 0, new CompletableFuture<>(), false))
+        .map(request -> node.accepted(acme.lookup(request)).state())
+        .containsExactly(JobStatus.State.PENDING, JobStatus.State.UNKNOWN, JobStatus.State.UNKNOWN);
+    assertThat(node.accepted(acme.cancel(new CancelRequest("rows", "", ids.subList(1, 3)))))
+        .as("IDs as keys")
+        .containsOnly(CancelMessages.Result.NOT_FOUND);
+    assertThat(node.accepted(acme.cancel(new CancelRequest("rows", "", List.of(), ids, false))))
+        .containsExactly(
+            CancelMessages.Result.CANCELLED,
+            CancelMessages.Result.NOT_FOUND,
+            CancelMessages.Result.NOT_FOUND);
+    assertThat(
+            node.rejected(acme.cancel(new CancelRequest("rows", "other", List.of(), ids, false))))
+        .isInstanceOf(Rejection.PermissionDenied.class);
   }
 
   private static Settlement then(Delivery job, String queue) {

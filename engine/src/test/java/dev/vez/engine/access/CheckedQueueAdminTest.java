@@ -30,6 +30,7 @@ import dev.vez.ports.api.QueueAdmin;
 import dev.vez.ports.api.QueueMaintenance;
 import dev.vez.ports.api.QueueSummary;
 import dev.vez.ports.api.Redrive;
+import dev.vez.ports.api.Redriven;
 import dev.vez.ports.api.RequiredRole;
 import dev.vez.ports.api.SettingsAdmin;
 import dev.vez.ports.api.UnfinishedMembers;
@@ -400,7 +401,8 @@ class CheckedQueueAdminTest {
     return clients
         .useCases()
         .queues(caller)
-        .redrive(new Redrive(queue, 0, null, null, 0, false, destination, false, ""));
+        .redrive(new Redrive(queue, 0, null, null, 0, false, destination, false, ""))
+        .thenApply(result -> result.map(Redriven::moved));
   }
 
   private List<Object> seenBy(Caller caller) {

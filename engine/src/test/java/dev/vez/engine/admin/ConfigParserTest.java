@@ -180,7 +180,7 @@ class ConfigParserTest {
           """
           queue.a.b.max_attempts | " 3 " | queue set a.b --max-attempts 3
           queue.jobs.max_attempts | "" | queue reset jobs --max-attempts
-          queue.jobs.max_retry_delay_ms | 500 | queue set jobs --max-retry-delay 500ms
+          queue.jobs.max_retry_delay_ms | 500 | queue set jobs --retry-delays 500ms
           paused.jobs | true | queue pause jobs
           paused.jobs/* | true | queue pause jobs
           concurrency.jobs/a*b | 2 | tenant set jobs 'a*b' --concurrency 2

@@ -146,8 +146,10 @@ class ConfigServiceTest {
   @Test
   void shouldCarryOutAfterACrashWhatTheCatalogueHolds() {
     node.createQueue("orders");
+    int before = node.store().image().all(RecordKey.Type.SETTINGS).size();
     CompletableFuture<Result<Done>> unused = set("throttle.t", "1,1");
-    node.scheduler.runUntil(() -> !node.store().image().all(RecordKey.Type.SETTINGS).isEmpty());
+    node.scheduler.runUntil(
+        () -> node.store().image().all(RecordKey.Type.SETTINGS).size() > before);
     node.store().sync();
 
     node.crashAndRestart();

@@ -291,11 +291,16 @@ class SettingsServiceTest {
     Settings valid = Settings.of(Setting.DELAY, 1);
     node.createQueue(QUEUE);
     View before = get(ORDERS);
+    var records = List.copyOf(node.store().image().all(RecordKey.Type.SETTINGS));
 
     assertInvalid(
         declare(ORDERS, valid.with(Setting.VISIBILITY_TIMEOUT, 999)),
         "settings.visibility_timeout_ms",
         "from 1000 to 43200000, but got 999");
+    assertInvalid(
+        declare(ORDERS, valid.with(Setting.RETRY_DELAYS, List.of(1L, 604_800_001L))),
+        "settings.retry_delays_ms",
+        "604800001");
     assertInvalid(declare(ORDERS, valid.with(Setting.FAIR_BY, "")), "settings.fair_by", "\"time\"");
     assertInvalid(
         override(ORDERS, valid.with(Setting.ON_FAILURE, "unknown")), "settings.on_failure", "");
@@ -328,7 +333,8 @@ class SettingsServiceTest {
         declare(Target.ofLimit("c:{tenant}"), Settings.NONE), "target.limit", "customer:*");
 
     assertThat(get(ORDERS)).isEqualTo(before);
-    assertThat(node.store().image().all(RecordKey.Type.SETTINGS)).isEmpty();
+    assertThat(node.store().image().all(RecordKey.Type.SETTINGS))
+        .containsExactlyElementsOf(records);
     assertThat(node.queues()).hasSize(2);
   }
 

@@ -106,7 +106,7 @@ class SingleMessageTest {
     assertThat(only(QUEUE).message().attempts()).isZero();
 
     Redrive group = new Redrive(DEAD, 0, null, "no user *", 0, false);
-    assertThat(node.accepted(node.services().admin().redrive(group))).isEqualTo(2);
+    assertThat(node.accepted(node.services().admin().redrive(group)).moved()).isEqualTo(2);
     assertThat(only(DEAD).content().headers()).containsEntry("vez-failure", "timeout");
   }
 
@@ -306,7 +306,8 @@ class SingleMessageTest {
             verdict,
             stackTrace,
             false,
-            "");
+            "",
+            -1);
     node.accepted(node.services().messaging().settle(SettleInput.of(QUEUE, nack)));
   }
 

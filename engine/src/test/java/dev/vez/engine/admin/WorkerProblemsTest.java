@@ -7,7 +7,6 @@ import dev.vez.domain.config.Setting;
 import dev.vez.domain.config.Settings;
 import dev.vez.domain.config.SettingsChange;
 import dev.vez.domain.config.Target;
-import dev.vez.domain.message.Bytes;
 import dev.vez.domain.message.LeasedMessage;
 import dev.vez.domain.message.WorkReport;
 import dev.vez.engine.RecordingSink;
@@ -26,7 +25,6 @@ import dev.vez.ports.delivery.Settlement;
 import dev.vez.ports.delivery.SubscribeRequest;
 import dev.vez.ports.delivery.Subscription;
 import dev.vez.ports.delivery.Verdict;
-import java.nio.charset.StandardCharsets;
 import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
@@ -411,7 +409,7 @@ class WorkerProblemsTest {
       LeasedMessage leased = new LeasedMessage(job.message().id(), job.lease());
       Settlement nack =
           new Settlement.Nack(
-              leased, error, WorkReport.NONE, verdict, "", isAbandoned, job.content().type());
+              leased, error, WorkReport.NONE, verdict, "", isAbandoned, job.content().type(), -1);
       node.accepted(node.services().messaging().settle(SettleInput.of(QUEUE, nack)));
       freeSlot();
     }
@@ -452,9 +450,7 @@ class WorkerProblemsTest {
   }
 
   private static MessageContent content(String tenant, String type) {
-    String typeField = "\u0082\u0001" + (char) type.length() + type; // Field 16 in protobuf.
-    return new MessageContent(Bytes.wrap(typeField.getBytes(StandardCharsets.ISO_8859_1)))
-        .withRequestedTenant(tenant);
+    return TestNode.ofType(type).withRequestedTenant(tenant);
   }
 
   private void set(Target target, Setting setting, Object value) {

@@ -7,6 +7,7 @@ import dev.vez.domain.id.MessageId;
 import dev.vez.engine.RecordingSink;
 import dev.vez.engine.TestNode;
 import dev.vez.ports.api.Redrive;
+import dev.vez.ports.api.Redriven;
 import dev.vez.ports.delivery.Delivery;
 import dev.vez.ports.result.Rejection;
 import dev.vez.ports.result.Result;
@@ -186,7 +187,7 @@ class DiskReserveTest {
 
     node.freeSpace.leave(2_000);
     node.scheduler.advanceMillis(1_000);
-    assertThat(node.accepted(node.services().admin().redrive(all))).isZero();
+    assertThat(node.accepted(node.services().admin().redrive(all)).moved()).isZero();
   }
 
   @Test
@@ -257,6 +258,7 @@ class DiskReserveTest {
     return node.services()
         .admin()
         .redrive(new Redrive("orders.dlq", 0, null, null, 10, false))
+        .thenApply(result -> result.map(Redriven::moved))
         .toCompletableFuture();
   }
 

@@ -56,6 +56,7 @@ import dev.vez.domain.id.QueueId;
 import dev.vez.domain.message.BatchRef;
 import dev.vez.domain.message.Bytes;
 import dev.vez.domain.message.FailedAttempt;
+import dev.vez.domain.message.JobRef;
 import dev.vez.domain.message.LeasedMessage;
 import dev.vez.domain.message.LimitAmount;
 import dev.vez.domain.message.NewMessage;
@@ -64,6 +65,7 @@ import dev.vez.domain.message.Place;
 import dev.vez.domain.message.Publication;
 import dev.vez.domain.message.Recurrence;
 import dev.vez.domain.message.RetryKey;
+import dev.vez.domain.message.Tracking;
 import dev.vez.domain.message.WorkReport;
 import dev.vez.domain.record.ApiKeyRecord;
 import dev.vez.domain.record.MemberRecord;
@@ -164,12 +166,13 @@ public final class SampleCommands {
             List.of(
                 new RunSchedules.Answer(
                     "nightly",
-                    MESSAGE,
+                    POSITION,
                     84,
                     empty.with(new Publication.Message(85, 86, "", 0)),
                     87,
-                    88),
-                new RunSchedules.Answer("hourly", MESSAGE, 89, null, 90, 91)),
+                    88,
+                    97),
+                new RunSchedules.Answer("hourly", POSITION, 89, null, 90, -91, 0)),
             92),
         new ChangeMessage(
             QUEUE,
@@ -195,10 +198,49 @@ public final class SampleCommands {
             WorkReport.NONE,
             "",
             true,
-            "report"),
+            "report",
+            -1),
+        new NackMessage(
+            QUEUE,
+            MESSAGE,
+            LEASE,
+            new NackVerdict.Backoff(),
+            "",
+            32,
+            FailedAttempt.Kind.NACKED,
+            WorkReport.NONE,
+            "",
+            false,
+            "",
+            98),
+        new NackMessage(
+            QUEUE,
+            MESSAGE,
+            LEASE,
+            new NackVerdict.Backoff(),
+            "",
+            32,
+            FailedAttempt.Kind.NACKED,
+            WorkReport.NONE,
+            "",
+            false,
+            "",
+            0),
+        new PublishMessages(
+            QUEUE,
+            List.of(
+                empty.with(new Tracking("owner", "mail")),
+                empty.with(new Tracking("", "")),
+                empty.with(new Publication.Message(0, 0, "", 0, 99, null, OnConflict.FAIL)),
+                empty.with(
+                    new Publication.Message(
+                        0, 0, "doc", 0, 0, null, OnConflict.REPLACE_ANY_TYPE)))),
+        new CancelMessages(
+            QUEUE,
+            List.of(JobRef.ofId(MESSAGE), new JobRef("invoice-4", new MessageId(0, 0), "acme"))),
         new KeepLeases(QUEUE, LEASED, 30, true),
         new AckReturnedMessage(QUEUE, MESSAGE, "tenant", POSITION, Place.of(31)),
-        new CancelMessages(QUEUE, List.of("invoice-1", "invoice-2")));
+        CancelMessages.ofKeys(QUEUE, List.of("invoice-1", "invoice-2")));
   }
 
   private static NackMessage nack(NackVerdict verdict, FailedAttempt.Kind kind, WorkReport report) {
@@ -227,7 +269,7 @@ public final class SampleCommands {
         new StartSweep(QUEUE, SweepTask.Purge.cancelling("tenant")),
         new StartSweep(QUEUE, new SweepTask.Retry("acme", "lane", "timeout")),
         new ChangeBatch(QUEUE, "import", new MessageId(1, 2), ChangeBatch.Action.RELEASE),
-        new ChangeBatch(QUEUE, "import", null, ChangeBatch.Action.DELETE),
+        new ChangeBatch(QUEUE, "import", null, ChangeBatch.Action.CANCEL),
         new ChangeSchedule(QUEUE, "nightly", ChangeSchedule.Action.PAUSE),
         new DeclareSchedules(
             QUEUE,
@@ -235,14 +277,19 @@ public final class SampleCommands {
                 new NewMessage(
                         new MessageId(3, 4), "acme", 1, List.of(), 5, Bytes.wrap(new byte[] {6}))
                     .with(new Publication.Schedule("nightly", Recurrence.every(7_000), 8, 9))),
-            10),
+            10,
+            -11,
+            DeclareSchedules.Mode.DECLARE),
+        new DeclareSchedules(
+            QUEUE, List.of(), PublishMessages.UNLIMITED, 12, DeclareSchedules.Mode.RENEW),
+        new DeclareSchedules(QUEUE, List.of(), 0, 13, DeclareSchedules.Mode.FORCE),
         new PublishMessages(
             QUEUE,
             List.of(
                 new NewMessage(MESSAGE, "acme", 1, List.of(), 5, Bytes.EMPTY)
                     .with(
                         new Publication.Schedule(
-                            "monthly", new Recurrence(0, "0 2 L * *", "", 7, 6), 8, 9)))));
+                            "monthly", new Recurrence(0, "0 2 L * *", "", 7, 6, 14), 8, 9)))));
   }
 
   private static List<Command> ofCatalogue() {
@@ -263,7 +310,8 @@ public final class SampleCommands {
     Settings settings =
         Settings.of(Setting.RATE, 63)
             .with(Setting.ON_ENQUEUE, "")
-            .with(Setting.SHARED_LIMITS, List.of("a", "b"));
+            .with(Setting.SHARED_LIMITS, List.of("a", "b"))
+            .with(Setting.RETRY_DELAYS, List.of(0L, 77L));
     return List.of(
         new ChangeSettings(SettingsChange.declare(Target.ofQueue("orders"), Settings.NONE), limits),
         new ChangeSettings(

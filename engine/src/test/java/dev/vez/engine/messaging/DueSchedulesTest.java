@@ -9,7 +9,7 @@ import dev.vez.domain.id.QueueId;
 import dev.vez.domain.message.MessageMetadata;
 import dev.vez.domain.message.MessageTraits;
 import dev.vez.domain.message.Recurrence;
-import dev.vez.domain.record.UniqueKeyState.Schedule;
+import dev.vez.domain.record.JobDetails.Schedule;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

@@ -6,11 +6,13 @@ import static dev.vez.domain.message.OnConflict.SKIP;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.vez.domain.command.CancelMessages;
+import dev.vez.domain.command.ChangeMessage;
 import dev.vez.domain.config.Setting;
 import dev.vez.domain.config.Settings;
 import dev.vez.domain.id.MessageId;
 import dev.vez.domain.message.BatchCounts;
 import dev.vez.domain.message.LeasedMessage;
+import dev.vez.domain.message.MessageState;
 import dev.vez.domain.message.OnConflict;
 import dev.vez.domain.message.Recurrence;
 import dev.vez.domain.message.RetryKey;
@@ -23,11 +25,14 @@ import dev.vez.engine.TestNode;
 import dev.vez.ports.api.CancelRequest;
 import dev.vez.ports.api.Lookup;
 import dev.vez.ports.api.Messaging;
+import dev.vez.ports.api.Peek;
+import dev.vez.ports.api.PeekedMessages.PeekedMessage;
 import dev.vez.ports.api.PublishInput;
 import dev.vez.ports.api.PublishedMessage;
 import dev.vez.ports.api.PublishedMessage.Status;
 import dev.vez.ports.api.Purge;
 import dev.vez.ports.api.Redrive;
+import dev.vez.ports.api.Redriven;
 import dev.vez.ports.delivery.BatchKey;
 import dev.vez.ports.delivery.Delivery;
 import dev.vez.ports.delivery.MessageContent;
@@ -43,9 +48,11 @@ import dev.vez.ports.hooks.EnqueueHookOutput;
 import dev.vez.ports.result.Done;
 import dev.vez.ports.result.Rejection;
 import dev.vez.ports.result.Result;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -65,7 +72,7 @@ class FeatureInteractionsTest {
   private static final long BATCH_TIMEOUT = 20_000;
   private static final PublishOptions NONE = PublishOptions.NONE;
   private static final PublishOptions HANDLE =
-      new PublishOptions(-1, -1, "", 0, 0, null, null, 0, FAIL, /* isIdKey= */ true, null);
+      new PublishOptions(-1, -1, "", 0, 0, null, null, 0, FAIL, /* wantsHandle= */ true, null);
   private static final MessageContent CONTENT = MessageContent.of(Map.of(), TestNode.bytes("job"));
   private static final Result<Settled> APPLIED = Result.accepted(Settled.APPLIED);
 
@@ -105,13 +112,74 @@ class FeatureInteractionsTest {
     var call = send(JOBS, ofKind(rival, rule));
 
     if (status == null) {
-      assertThat(node.rejected(call))
-          .isEqualTo(
-              new Rejection.UniqueKeyConflict(new UniqueKeyClaim(holder, held, null), rival));
+      var conflict = (Rejection.UniqueKeyConflict) node.rejected(call);
+      assertThat(conflict.claim()).isEqualTo(new UniqueKeyClaim(holder, held, ""));
+      assertThat(conflict.rejected()).extracting(UniqueKeyClaim::kind).isEqualTo(rival);
     } else {
       assertThat(node.accepted(call)).isEqualTo(new PublishedMessage(holderOf("k"), status, "k"));
     }
-    assertThat(holderOf("k").equals(holder)).isEqualTo(status != Status.REPLACED);
+    assertThat(holderOf("k").equals(holder))
+        .as("a changed schedule keeps its ID")
+        .isEqualTo(status != Status.REPLACED || held == UniqueKeyClaim.Kind.SCHEDULE);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"SKIP, SKIPPED", "REPLACE, REPLACED"})
+  void shouldSkipOrReplaceOnlyAJobOfTheSameType(OnConflict rule, Status status) {
+    MessageId holder =
+        node.accepted(send(request(JOBS, TestNode.ofType("invoice"), "", key(FAIL)))).id();
+    publish(ROWS, NONE);
+
+    for (String other : List.of("shipment", "")) {
+      var conflict =
+          (Rejection.UniqueKeyConflict)
+              node.rejected(send(request(JOBS, TestNode.ofType(other), "", key(rule))));
+      assertThat(conflict.claim())
+          .isEqualTo(new UniqueKeyClaim(holder, UniqueKeyClaim.Kind.MESSAGE, "invoice"));
+      assertThat(conflict.rejected()).extracting(UniqueKeyClaim::type).isEqualTo(other);
+    }
+    assertThat(
+            then(take(ROWS), new Next(JOBS, TestNode.ofType("shipment"), "", key(rule))).toString())
+        .contains("UniqueKeyConflict");
+
+    assertThat(
+            node.accepted(send(request(JOBS, TestNode.ofType("invoice"), "", key(rule)))).status())
+        .isEqualTo(status);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void shouldNotCancelANewerJobWithTheHandleOfAReplacedOne(boolean isRunning) {
+    MessageId old = publish(JOBS, key(FAIL).with(HOUR, null)).id();
+    Delivery running = isRunning ? take(JOBS) : null;
+    MessageId newer = publish(JOBS, key(REPLACE)).id();
+
+    assertThat(cancel(old))
+        .isEqualTo(isRunning ? CancelMessages.Result.RUNNING : CancelMessages.Result.NOT_FOUND);
+    if (running != null) {
+      kill(running);
+    }
+
+    assertThat(status(old).state()).isEqualTo(isRunning ? State.CANCELLED : State.REPLACED);
+    assertThat(drain(JOBS)).containsExactly(newer);
+  }
+
+  @Test
+  void shouldShowThatAJobWaitsForTheOneThatItHasReplaced() {
+    publish(JOBS, key(FAIL));
+    Delivery old = take(JOBS);
+    MessageId newer = publish(JOBS, key(REPLACE)).id();
+    MessageId unrelated = publish(JOBS, NONE).id();
+
+    assertThat(drain(JOBS)).containsExactly(unrelated);
+    assertThat(status(newer).state()).isEqualTo(State.PENDING);
+    assertThat(peek(JOBS, MessageState.DELAYED))
+        .filteredOn(it -> it.links().isBlocked())
+        .extracting(it -> it.message().id())
+        .containsExactly(newer);
+
+    node.accepted(node.ack(old));
+    assertThat(drain(JOBS)).containsExactly(newer);
   }
 
   @Test
@@ -125,7 +193,6 @@ class FeatureInteractionsTest {
                 send(JOBS, ofKind(UniqueKeyClaim.Kind.SCHEDULE, SKIP)),
                 send(JOBS, new PublishOptions(1, 0, "d", 5).withKey("d", SKIP)),
                 send(JOBS, HANDLE.with(0, Recurrence.every(HOUR))),
-                send(request(JOBS, CONTENT, "once", HANDLE)),
                 send(request(ROWS, CONTENT, "once", member))))
         .extracting(call -> ((Rejection.InvalidArgument) node.rejected(call)).field())
         .containsExactly(
@@ -134,7 +201,6 @@ class FeatureInteractionsTest {
             "on_conflict",
             "max_delay_ms",
             "repeat",
-            "id_as_key",
             "idempotency_key");
   }
 
@@ -181,7 +247,19 @@ class FeatureInteractionsTest {
     assertThat(node.accepted(send(repeat))).isEqualTo(keyless);
     drain(JOBS);
     publish(JOBS, key(FAIL));
-    assertThat(node.accepted(send(repeat))).isEqualTo(keyless);
+    assertThat(node.accepted(send(repeat)).id()).isEqualTo(first);
+    assertThat(cancel(first)).isEqualTo(CancelMessages.Result.NOT_FOUND);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void shouldGiveADuplicateAHandleOnlyIfTheOriginalHasOne(boolean hasHandle) {
+    MessageId first =
+        node.accepted(send(request(JOBS, CONTENT, "a", hasHandle ? HANDLE : NONE))).id();
+
+    assertThat(node.accepted(send(request(JOBS, CONTENT, "a", HANDLE))))
+        .isEqualTo(new PublishedMessage(first, Status.DUPLICATE, "", hasHandle));
+    assertThat(status(first).state()).isEqualTo(hasHandle ? State.PENDING : State.UNKNOWN);
   }
 
   @Test
@@ -214,18 +292,20 @@ class FeatureInteractionsTest {
       PublishedMessage first = node.accepted(send(request));
 
       assertThat(node.accepted(send(request))).isEqualTo(first);
-      assertThat(cancel(first.uniqueKey())).isEqualTo(CancelMessages.Result.CANCELLED);
+      assertThat(cancel(first.id())).isEqualTo(CancelMessages.Result.CANCELLED);
     }
   }
 
   @Test
-  void shouldLetTheNameFromAScriptReplaceAndBecomeTheHandle() {
+  void shouldLetTheNameFromAScriptReplaceAJobOfAnyType() {
     node.hooks.deciding(
         "debounce", _ -> EnqueueHookOutput.DEFAULT.with(new PublishOptions(0, 0, "doc", 0)));
     node.createQueue("index", "debounce");
 
     assertThat(publish("index", HANDLE).uniqueKey()).isEqualTo("doc");
-    assertThat(publish("index", HANDLE).status()).isEqualTo(Status.REPLACED);
+    assertThat(node.accepted(send(request("index", TestNode.ofType("reindex"), "", NONE))))
+        .returns(Status.REPLACED, PublishedMessage::status)
+        .returns(true, PublishedMessage::hasHandle);
     assertThat(node.rejected(send("index", NONE.withKey("doc", FAIL))))
         .isInstanceOf(Rejection.UniqueKeyConflict.class);
   }
@@ -249,25 +329,25 @@ class FeatureInteractionsTest {
   }
 
   @Test
-  void shouldStopACancelledBatchAndHoldItsKeyUntilTheLastMemberEnds() {
+  void shouldStopACancelledBatchAndFreeItsKeyAtOnce() {
     BatchKey batch = open();
     publish(ROWS, memberOf(batch));
     node.accepted(send(request(ROWS, CONTENT.withLane("a"), "", memberOf(batch))));
     MessageId unrelated = publish(ROWS, key(FAIL)).id();
     Delivery page = take(ROWS);
 
-    assertThat(cancel("k")).isEqualTo(CancelMessages.Result.CANCELLED);
     var end = messaging.lookup(new Lookup(JOBS, "", "k", 10_000));
 
-    assertThat(status("k").state()).isEqualTo(State.CANCELLING);
-    assertThat(conflict(followUp("k", SKIP))).isEqualTo(UniqueKeyClaim.Kind.CANCELLED_BATCH);
+    assertThat(cancel("k")).isEqualTo(CancelMessages.Result.CANCELLED);
+
+    node.scheduler.advanceMillis(10);
+    assertThat(end).isDone();
+    assertThat(node.accepted(end).state()).isEqualTo(State.CANCELLED);
+    assertThat(publish(JOBS, followUp("k", SKIP)).status()).isEqualTo(Status.CREATED);
     assertThat(node.rejected(send(ROWS, memberOf(batch)))).isEqualTo(new Rejection.BatchClosed());
     assertThat(then(page, next(ROWS, key(REPLACE).withBatch(batch, 0)))).isEqualTo(APPLIED);
     assertThat(drain(ROWS)).containsExactly(unrelated);
-    assertThat(end).isDone();
-    assertThat(node.accepted(end).state()).isEqualTo(State.CANCELLED);
     assertThat(drain(JOBS)).isEmpty();
-    assertThat(publish(JOBS, followUp("k", FAIL)).status()).isEqualTo(Status.CREATED);
   }
 
   @Test
@@ -282,26 +362,86 @@ class FeatureInteractionsTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"SKIP, SKIPPED", "REPLACE, REPLACED"})
-  void shouldLetAMemberSkipOrReplaceOnlyWithinItsBatch(OnConflict rule, Status status) {
+  @ValueSource(booleans = {false, true})
+  void shouldCountAMemberAsDroppedIfItIsSkippedForAnOutsideJob(boolean isNextStep) {
+    BatchKey batch = open();
+    PublishOptions member = key(SKIP).withBatch(batch, 0);
+    MessageId outside = publish(ROWS, key(FAIL)).id();
+    publish(JOBS, memberOf(batch));
+    Delivery page = take(JOBS);
+
+    if (isNextStep) {
+      assertThat(then(page, next(ROWS, member))).isEqualTo(APPLIED);
+    } else {
+      assertThat(publish(ROWS, member))
+          .isEqualTo(new PublishedMessage(outside, Status.SKIPPED, "k"));
+      node.accepted(node.ack(page));
+    }
+    node.accepted(close(batch));
+
+    assertThat(counts(take(JOBS))).isEqualTo(new BatchCounts(0, 1, 0, 1));
+    assertThat(drain(ROWS)).containsExactly(outside);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"SKIP, SKIPPED, 0", "REPLACE, REPLACED, 1"})
+  void shouldLetAMemberSkipOrReplaceWithinItsBatch(OnConflict rule, Status status, long dropped) {
     BatchKey batch = open();
     PublishOptions member = key(rule).withBatch(batch, 0);
-    MessageId outside = publish(ROWS, key(FAIL)).id();
-    var conflict =
-        new Rejection.UniqueKeyConflict(
-            new UniqueKeyClaim(outside, UniqueKeyClaim.Kind.MESSAGE, null),
-            UniqueKeyClaim.Kind.MESSAGE);
-
-    assertThat(node.rejected(send(ROWS, member))).isEqualTo(conflict);
-    publish(JOBS, memberOf(batch));
-    assertThat(then(take(JOBS), next(ROWS, member))).isEqualTo(Result.rejected(conflict));
-    assertThat(drain(ROWS)).containsExactly(outside);
-
     publish(ROWS, member);
+
     assertThat(publish(ROWS, member).status()).isEqualTo(status);
-    BatchKey other = new BatchKey(JOBS, "b", publish(JOBS, followUp("b", FAIL)).id().toString());
-    assertThat(node.rejected(send(ROWS, key(rule).withBatch(other, 0))))
-        .isInstanceOf(Rejection.UniqueKeyConflict.class);
+
+    node.accepted(close(batch));
+    assertThat(drain(ROWS)).hasSize(1);
+    assertThat(counts(take(JOBS))).isEqualTo(new BatchCounts(0, 1, 0, dropped));
+  }
+
+  @Test
+  void shouldRunAMemberThatHasReplacedAnOutsideJobAlthoughItsBatchIsCancelled() {
+    publish(ROWS, key(FAIL));
+    MessageId member = publish(ROWS, key(REPLACE).withBatch(open(), 0)).id();
+
+    cancel("k");
+
+    assertThat(drain(ROWS)).containsExactly(member);
+  }
+
+  @Test
+  void shouldRejectTooManyNextStepsPermanentlyAndKeepTheLease() {
+    publish(JOBS, NONE);
+    Delivery job = take(JOBS);
+    Next[] steps = Collections.nCopies(1_025, next(ROWS, NONE)).toArray(Next[]::new);
+
+    assertThat(
+            node.rejected(
+                messaging
+                    .settle(SettleInput.of(JOBS, ackOf(job, steps)))
+                    .thenApply(Result::single)))
+        .isInstanceOf(Rejection.InvalidArgument.class)
+        .asString()
+        .contains("1024");
+
+    assertThat(drain(ROWS)).isEmpty();
+    assertThat(then(job, next(ROWS, NONE))).isEqualTo(APPLIED);
+  }
+
+  @Test
+  void shouldRejectTheNinthNestedBatchInAPublishAndInAnAck() {
+    BatchKey batch = open();
+    for (int depth = 2; depth <= 8; depth++) {
+      PublishOptions inner = followUp("b" + depth, FAIL).withBatch(batch, BATCH_TIMEOUT);
+      batch = new BatchKey(JOBS, "b" + depth, publish(JOBS, inner).id().toString());
+    }
+    PublishOptions ninth = followUp("b9", FAIL).withBatch(batch, BATCH_TIMEOUT);
+    publish(ROWS, memberOf(batch));
+
+    assertThat(node.rejected(send(JOBS, ninth)))
+        .isInstanceOf(Rejection.InvalidArgument.class)
+        .asString()
+        .contains("8 deep");
+    assertThat(then(take(ROWS), next(JOBS, ninth)).toString())
+        .contains("InvalidArgument", "8 deep");
   }
 
   @Test
@@ -315,8 +455,8 @@ class FeatureInteractionsTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"cancel, 0", "purge, 1", "timeout, 1"})
-  void shouldNotCloseAnAbortedBatch(String cause, int membersLeft) {
+  @ValueSource(strings = {"cancel", "purge", "timeout"})
+  void shouldNeitherCloseAnAbortedBatchNorRunItsMembers(String cause) {
     BatchKey batch = open();
     publish(ROWS, memberOf(batch));
 
@@ -327,7 +467,7 @@ class FeatureInteractionsTest {
     }
 
     assertThat(node.rejected(close(batch))).isEqualTo(new Rejection.BatchClosed());
-    assertThat(drain(ROWS)).hasSize(membersLeft);
+    assertThat(drain(ROWS)).isEmpty();
   }
 
   @Test
@@ -357,12 +497,12 @@ class FeatureInteractionsTest {
   }
 
   @Test
-  void shouldRunTheMembersButNotTheFollowUpOfABatchNestedInACancelledOne() {
+  void shouldRunNothingOfABatchNestedInACancelledOne() {
     openNested();
 
     cancel("k");
 
-    assertThat(drain(ROWS)).hasSize(1);
+    assertThat(drain(ROWS)).isEmpty();
     assertThat(status("k").state()).isEqualTo(State.CANCELLED);
   }
 
@@ -378,15 +518,15 @@ class FeatureInteractionsTest {
   }
 
   @Test
-  void shouldCountACancelledNestedBatchWhenItsLastMemberEnds() {
+  void shouldCountACancelledNestedBatchAtOnce() {
     openNested();
     Delivery row = take(ROWS);
 
     node.accepted(messaging.cancel(new CancelRequest(ROWS, "", List.of("inner"))));
-    assertThat(drain(JOBS)).isEmpty();
-    node.accepted(node.ack(row));
 
-    assertThat(counts(take(JOBS))).isEqualTo(new BatchCounts(0, 1, 0, 1).asPartial());
+    assertThat(counts(take(JOBS))).isEqualTo(new BatchCounts(0, 1, 0, 1));
+    node.accepted(node.ack(row));
+    assertThat(drain(ROWS)).isEmpty();
   }
 
   @Test
@@ -435,15 +575,29 @@ class FeatureInteractionsTest {
   }
 
   @Test
-  void shouldRedriveWithoutTheKeyIfANewerMessageHoldsIt() {
-    MessageId old = publish(JOBS, key(FAIL)).id();
+  void shouldLeaveADeadLetterWhileANewerJobHoldsItsKey() {
+    MessageId old = publish(JOBS, key(FAIL).with(HOUR, null)).id();
+    kill(take(JOBS));
+    MessageId keyless = publish(JOBS, NONE).id();
     kill(take(JOBS));
     MessageId newer = publish(JOBS, key(FAIL)).id();
 
-    redrive();
+    assertThat(redrive()).isEqualTo(new Redriven(1, 1));
 
-    assertThat(holderOf("k")).isEqualTo(newer);
-    assertThat(drain(JOBS)).containsExactly(newer, old);
+    String place = peek(JOBS + ".dlq", MessageState.PENDING).getFirst().place();
+    assertThat(
+            node.rejected(
+                node.services()
+                    .maintenance()
+                    .changeMessage(JOBS + ".dlq", place, ChangeMessage.Action.REDRIVE)))
+        .isEqualTo(
+            new Rejection.UniqueKeyConflict(
+                new UniqueKeyClaim(newer, UniqueKeyClaim.Kind.MESSAGE, ""), null));
+    assertThat(cancel(old)).isEqualTo(CancelMessages.Result.DEAD);
+    assertThat(drain(JOBS)).containsExactly(newer, keyless);
+    assertThat(redrive()).isEqualTo(new Redriven(1, 0));
+    assertThat(drain(JOBS)).containsExactly(old);
+    assertThat(status(old).state()).isEqualTo(State.SUCCEEDED);
   }
 
   @Test
@@ -527,17 +681,18 @@ class FeatureInteractionsTest {
 
   @Test
   void shouldNotifyACancelledJobOnceAndDiscardItsMessages() {
-    String key = publish(JOBS, HANDLE.with(HOUR, null)).uniqueKey();
+    MessageId id = publish(JOBS, HANDLE.with(HOUR, null)).id();
     RecordingSink sink = new RecordingSink().handingOver();
     subscribe(JOBS, sink);
     Delivery job = sink.deliveries().getFirst();
 
-    cancel(key);
-    cancel(key);
+    cancel(id);
+    cancel(id);
 
     assertThat(then(job, next(ROWS, NONE))).isEqualTo(Result.accepted(Settled.CANCELLED));
     assertThat(sink.stopped).containsExactly(leaseOf(job));
     assertThat(drain(ROWS)).isEmpty();
+    assertThat(status(id).state()).isEqualTo(State.SUCCEEDED);
   }
 
   private static PublishOptions key(OnConflict rule) {
@@ -555,8 +710,8 @@ class FeatureInteractionsTest {
   private static PublishOptions ofKind(UniqueKeyClaim.Kind kind, OnConflict rule) {
     return switch (kind) {
       case MESSAGE -> key(rule);
-      case SCHEDULE -> key(rule).with(0, Recurrence.every(HOUR));
-      case BATCH, CANCELLED_BATCH -> followUp("k", rule);
+      case SCHEDULE, DECLARED_SCHEDULE -> key(rule).with(0, Recurrence.every(HOUR));
+      case BATCH -> followUp("k", rule);
     };
   }
 
@@ -605,6 +760,18 @@ class FeatureInteractionsTest {
     return node.accepted(messaging.cancel(new CancelRequest(JOBS, "", List.of(key)))).getFirst();
   }
 
+  private CancelMessages.Result cancel(MessageId id) {
+    return node.accepted(
+            messaging.cancel(new CancelRequest(JOBS, "", List.of(), List.of(id.toString()), false)))
+        .getFirst();
+  }
+
+  private JobStatus status(MessageId id) {
+    return node.accepted(
+        messaging.lookup(
+            new Lookup(JOBS, "", "", id.toString(), 0, new CompletableFuture<>(), false)));
+  }
+
   private JobStatus status(String key) {
     return node.accepted(messaging.lookup(new Lookup(JOBS, "", key, 0)));
   }
@@ -613,8 +780,14 @@ class FeatureInteractionsTest {
     return Objects.requireNonNull(status(key).message()).id();
   }
 
-  private void redrive() {
-    node.accepted(node.services().admin().redrive(Redrive.ofFila(JOBS + ".dlq", 0)));
+  private List<PeekedMessage> peek(String queue, MessageState state) {
+    return node.accepted(
+            node.services().maintenance().peek(new Peek(queue, state, null, "", "", 5, false)))
+        .messages();
+  }
+
+  private Redriven redrive() {
+    return node.accepted(node.services().admin().redrive(Redrive.ofFila(JOBS + ".dlq", 0)));
   }
 
   private Subscription subscribe(String queue, RecordingSink sink) {

@@ -14,8 +14,8 @@ import dev.vez.domain.message.LeasedMessage;
 import dev.vez.domain.message.WorkReport;
 import dev.vez.domain.queue.stats.JobStatus;
 import dev.vez.domain.queue.stats.JobStatus.State;
+import dev.vez.domain.record.JobDetails;
 import dev.vez.domain.record.RecordKey;
-import dev.vez.domain.record.UniqueKeyState;
 import dev.vez.engine.RecordingSink;
 import dev.vez.engine.TestNode;
 import dev.vez.ports.api.CancelRequest;
@@ -30,8 +30,10 @@ import dev.vez.ports.delivery.Settled;
 import dev.vez.ports.delivery.Settlement;
 import dev.vez.ports.delivery.SubscribeRequest;
 import dev.vez.ports.delivery.Verdict;
+import dev.vez.ports.hooks.EnqueueHookOutput;
 import dev.vez.ports.result.Rejection;
 import dev.vez.ports.result.Result;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -39,11 +41,12 @@ import java.util.concurrent.CompletionStage;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** Status, progress and result of named jobs, with the whole engine. */
+/** Status, progress and result of tracked jobs, with the whole engine. */
 class LookupServiceTest {
 
   private static final String QUEUE = "llm";
   private static final String NAME = "doc-42";
+  private static final String ANY_ID = new MessageId(1, 2).toString();
   private static final long KEEP_MILLIS = 60_000;
 
   private final TestNode node = TestNode.withQueue(QUEUE);
@@ -61,7 +64,7 @@ class LookupServiceTest {
     assertThat(first.uniqueKey()).isEqualTo(NAME);
     settle(progress(first, bytes("page 7")));
     assertThat(status().state()).isEqualTo(State.RUNNING);
-    assertThat(status().details()).isEqualTo(new UniqueKeyState.Progress(bytes("page 7")));
+    assertThat(status().details()).isEqualTo(new JobDetails.Progress(bytes("page 7")));
 
     settle(nack(first, new Verdict.RetryAfter(1_000)));
     assertThat(status().state()).isEqualTo(State.RETRYING);
@@ -81,7 +84,12 @@ class LookupServiceTest {
 
     node.scheduler.advanceMillis(KEEP_MILLIS);
     assertThat(status()).isEqualTo(JobStatus.UNKNOWN);
-    assertThat(Stream.of(RecordKey.Type.UNIQUE_KEY, RecordKey.Type.PAYLOAD, RecordKey.Type.FLOW))
+    assertThat(
+            Stream.of(
+                RecordKey.Type.UNIQUE_KEY,
+                RecordKey.Type.JOB,
+                RecordKey.Type.PAYLOAD,
+                RecordKey.Type.FLOW))
         .allSatisfy(type -> assertThat(node.store().image().all(type)).isEmpty());
   }
 
@@ -90,7 +98,7 @@ class LookupServiceTest {
     publish(0, 0, 0);
     Delivery job = receive();
     settle(progress(job, bytes("half")));
-    assertThat(status().details()).isEqualTo(UniqueKeyState.NONE);
+    assertThat(status().details()).isEqualTo(JobDetails.NONE);
     CompletableFuture<Result<JobStatus>> waiting = lookup(20_000);
 
     settle(ack(job, bytes("summary")));
@@ -143,7 +151,7 @@ class LookupServiceTest {
 
     settle(progress(replaced, bytes("old")));
     settle(ack(replaced, bytes("old")));
-    assertThat(status().details()).isEqualTo(UniqueKeyState.NONE);
+    assertThat(status().details()).isEqualTo(JobDetails.NONE);
     assertThat(waiting).isNotDone();
     settle(ack(receive(), bytes("new")));
 
@@ -152,9 +160,94 @@ class LookupServiceTest {
   }
 
   @Test
+  void shouldWaitForOneJobByItsIdAndKeepItsOutcomeBesideThatOfANewerJob() {
+    String first = publish(0, 0, KEEP_MILLIS).toString();
+    var replaced = lookup("", first, 20_000);
+    node.scheduler.runReady();
+    String second = publish(0, 0, KEEP_MILLIS).toString();
+    assertThat(answerOf(replaced).state()).isEqualTo(State.REPLACED);
+
+    Delivery running = receive();
+    var finished = lookup("", second, 20_000);
+    publish(0, 0, KEEP_MILLIS);
+    assertThat(finished).isNotDone();
+    settle(ack(running, bytes("second")));
+    assertThat(answerOf(finished).result()).isEqualTo(bytes("second"));
+
+    settle(ack(receive(), bytes("third")));
+    assertThat(status().result()).isEqualTo(bytes("third"));
+    assertThat(answerOf(lookup("", second, 0)).result()).isEqualTo(bytes("second"));
+    assertThat(answerOf(lookup("", first, 0)).state()).isEqualTo(State.REPLACED);
+  }
+
+  @Test
+  void shouldKeepTheOutcomeOfAJobWithoutAKey() {
+    String id = node.accepted(send("", 0, 0, KEEP_MILLIS)).toString();
+    var waiting = lookup("", id, 20_000);
+
+    settle(ack(receive(), bytes("summary")));
+
+    assertThat(answerOf(waiting).result()).isEqualTo(bytes("summary"));
+  }
+
+  @Test
+  void shouldStoreNothingToFindAPlainJob() {
+    String id = node.published(QUEUE, "plain").toString();
+
+    assertThat(answerOf(lookup("", id, 20_000))).isEqualTo(JobStatus.UNKNOWN);
+    assertThat(node.store().image().all(RecordKey.Type.JOB)).isEmpty();
+  }
+
+  @Test
+  void shouldFindAJobByItsIdUnlessAnotherTenantIsNamed() {
+    String id = publishAs("acme").toString();
+
+    assertThat(Stream.of("", "acme", "other"))
+        .extracting(tenant -> answerOf(lookup(tenant, id, 0)).state())
+        .containsExactly(State.PENDING, State.PENDING, State.UNKNOWN);
+    assertThat(Stream.of("", "acme", "other"))
+        .as("a key that no job has is tried as an ID")
+        .extracting(
+            tenant ->
+                node.accepted(node.services().messaging().lookup(new Lookup(QUEUE, tenant, id, 0)))
+                    .state())
+        .containsExactly(State.PENDING, State.PENDING, State.UNKNOWN);
+    assertThat(node.accepted(cancel("other", List.of(id), List.of())))
+        .containsExactly(CancelMessages.Result.NOT_FOUND);
+    assertThat(node.accepted(cancel("", List.of(), List.of(id, ANY_ID))))
+        .containsExactly(CancelMessages.Result.CANCELLED, CancelMessages.Result.NOT_FOUND);
+  }
+
+  @Test
+  void shouldAskForTheTenantOfAKeyIfTheQueueRequiresOne() {
+    override(Settings.of(Setting.REQUIRE_TENANT, true));
+    String id = publishAs("acme").toString();
+
+    assertThat(
+            List.of(node.rejected(lookup(0)), node.rejected(cancel("", List.of(NAME), List.of()))))
+        .allSatisfy(
+            reason -> assertThat(reason.toString()).contains("field=tenant", "require_tenant"));
+
+    assertThat(answerOf(lookup("", id, 0)).state()).isEqualTo(State.PENDING);
+    assertThat(answerOf(lookup("", ANY_ID, 0))).isEqualTo(JobStatus.UNKNOWN);
+    assertThat(node.accepted(cancel("acme", List.of(NAME), List.of())))
+        .containsExactly(CancelMessages.Result.CANCELLED);
+  }
+
+  @Test
+  void shouldNotAskForATenantThatTheScriptChooses() {
+    node.hooks.deciding("route", _ -> EnqueueHookOutput.withoutScript("acme"));
+    override(Settings.of(Setting.REQUIRE_TENANT, true).with(Setting.ON_ENQUEUE, "route"));
+    publish(0, 0, 0);
+
+    assertThat(cancel()).isEqualTo(CancelMessages.Result.CANCELLED);
+    assertThat(cancel()).isEqualTo(CancelMessages.Result.NOT_FOUND);
+    assertThat(status()).isEqualTo(JobStatus.UNKNOWN);
+  }
+
+  @Test
   void shouldNotCountResultsAsBacklog() {
-    Settings limit = Settings.NONE.with(Setting.PER_TENANT_BACKLOG, 1L);
-    node.accepted(node.change(SettingsChange.override(Target.ofQueue(QUEUE), limit)));
+    override(Settings.of(Setting.PER_TENANT_BACKLOG, 1L));
     publish(0, 0, KEEP_MILLIS);
     settle(ack(receive(), bytes("summary")));
 
@@ -266,7 +359,14 @@ class LookupServiceTest {
   void shouldRejectInvalidRequests() {
     assertThat(
             Stream.of(
-                send("", 0, 0, 1),
+                lookup("", "not an ID", 0),
+                node.services()
+                    .messaging()
+                    .lookup(
+                        new Lookup(QUEUE, "", NAME, ANY_ID, 0, new CompletableFuture<>(), false)),
+                cancel("", List.of(), List.of("not an ID")),
+                cancel("", List.of(NAME), List.of(ANY_ID)),
+                cancel("", List.of(), Collections.nCopies(1_001, ANY_ID)),
                 send(NAME, 0, 0, 604_800_001),
                 lookup(20_001),
                 node.services().messaging().lookup(new Lookup(QUEUE, "", "", 0)),
@@ -276,7 +376,16 @@ class LookupServiceTest {
                 ((Rejection.InvalidArgument)
                         ((Result.Rejected<?>) call.toCompletableFuture().join()).reason())
                     .field())
-        .containsExactly("keep_ms", "keep_ms", "wait_ms", "unique_key", "tenant");
+        .containsExactly(
+            "message_id",
+            "message_id",
+            "message_ids",
+            "message_ids",
+            "message_ids",
+            "keep_ms",
+            "wait_ms",
+            "unique_key",
+            "tenant");
   }
 
   private MessageId publish(long delay, long ttl, long keep) {
@@ -320,10 +429,26 @@ class LookupServiceTest {
             .thenApply(Result::single));
   }
 
-  private CancelMessages.Result cancel() {
+  private MessageId publishAs(String tenant) {
+    var content = MessageContent.of(Map.of(), bytes("doc")).withRequestedTenant(tenant);
     return node.accepted(
-            node.services().messaging().cancel(new CancelRequest(QUEUE, "", List.of(NAME))))
-        .getFirst();
+        node.publish(
+            QUEUE, new PublishInput.Message(content, "", new PublishOptions(0, 0, NAME, 0)), 1));
+  }
+
+  private void override(Settings settings) {
+    node.accepted(node.change(SettingsChange.override(Target.ofQueue(QUEUE), settings)));
+  }
+
+  private CancelMessages.Result cancel() {
+    return node.accepted(cancel("", List.of(NAME), List.of())).getFirst();
+  }
+
+  private CompletionStage<Result<List<CancelMessages.Result>>> cancel(
+      String tenant, List<String> keys, List<String> ids) {
+    return node.services()
+        .messaging()
+        .cancel(new CancelRequest(QUEUE, tenant, keys, ids, /* isBound= */ false));
   }
 
   private long purge() {
@@ -335,6 +460,13 @@ class LookupServiceTest {
         .messaging()
         .lookup(new Lookup(QUEUE, "", NAME, waitMillis))
         .toCompletableFuture();
+  }
+
+  private CompletableFuture<Result<JobStatus>> lookup(String tenant, String id, long waitMillis) {
+    var request =
+        new Lookup(
+            QUEUE, tenant, "", id, waitMillis, new CompletableFuture<>(), /* isBound= */ false);
+    return node.services().messaging().lookup(request).toCompletableFuture();
   }
 
   /** Fails unless the answer arrives long before the wait is over. */

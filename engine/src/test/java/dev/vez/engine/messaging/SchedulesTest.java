@@ -5,55 +5,33 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.vez.domain.command.CancelMessages;
 import dev.vez.domain.command.ChangeMessage;
 import dev.vez.domain.command.ChangeSchedule;
-import dev.vez.domain.command.DeclareSchedules;
 import dev.vez.domain.config.Setting;
 import dev.vez.domain.config.Settings;
-import dev.vez.domain.config.SettingsChange;
-import dev.vez.domain.config.Target;
 import dev.vez.domain.id.MessageId;
 import dev.vez.domain.message.Recurrence;
 import dev.vez.domain.queue.stats.JobStatus;
+import dev.vez.domain.record.JobDetails;
 import dev.vez.domain.record.RecordKey;
-import dev.vez.domain.record.UniqueKeyState;
 import dev.vez.engine.RecordingSink;
-import dev.vez.engine.TestNode;
-import dev.vez.ports.api.CancelRequest;
 import dev.vez.ports.api.Explanation;
-import dev.vez.ports.api.JobKey;
-import dev.vez.ports.api.Lookup;
 import dev.vez.ports.api.Peek;
 import dev.vez.ports.api.PeekedMessages;
-import dev.vez.ports.api.PublishInput;
 import dev.vez.ports.api.Purge;
 import dev.vez.ports.api.QueueMaintenance;
 import dev.vez.ports.api.Redrive;
 import dev.vez.ports.delivery.Delivery;
-import dev.vez.ports.delivery.MessageContent;
 import dev.vez.ports.delivery.PublishOptions;
 import dev.vez.ports.hooks.EnqueueHookOutput;
-import dev.vez.ports.result.Done;
 import dev.vez.ports.result.Rejection;
-import dev.vez.ports.result.Result;
-import java.time.Instant;
-import java.util.Collections;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
-import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Recurring schedules, with the whole engine. Its wall clock starts at 2026-01-01T00:00Z. */
-class SchedulesTest {
-
-  private static final String QUEUE = "reports";
-  private static final long UNSET = PublishOptions.UNSET;
-  private static final long HOUR = 3_600_000;
-  private static final Recurrence EVERY_MINUTE = Recurrence.every(60_000);
-
-  private final TestNode node = TestNode.withQueue(QUEUE);
+/** Recurring schedules, with the whole engine. */
+class SchedulesTest extends ScheduleFixture {
 
   @Test
   void shouldPublishCopyWithoutNameAtEachInterval() {
@@ -136,7 +114,7 @@ class SchedulesTest {
     advance(3 * HOUR);
 
     assertThat(sink.deliveries())
-        .extracting(SchedulesTest::plannedMillis)
+        .extracting(ScheduleFixture::plannedMillis)
         .containsExactly(millis("2026-01-01T02:00:00Z"));
   }
 
@@ -187,15 +165,13 @@ class SchedulesTest {
   @Test
   void shouldRunOnceAfterOutageAndKeepThePhase() {
     publish("report", EVERY_MINUTE);
-    node.crash(_ -> 0);
-    advance(HOUR + 20_000);
-    node.replaceProcess();
-    node.start();
+    outage(HOUR + 20_000);
     RecordingSink sink = work();
 
     advance(1_000);
 
     assertThat(sink.bodies()).hasSize(1);
+    assertThat(schedule().runs().skipped()).isEqualTo(59);
     assertThat(lookup().dueInMillis()).isBetween(38_000L, 39_100L);
   }
 
@@ -279,12 +255,12 @@ class SchedulesTest {
   @Test
   void shouldAcceptDeploymentWhileRunExceedsTheBacklogLimit() {
     override(Settings.NONE.with(Setting.PER_TENANT_BACKLOG, 1L));
-    publish("old", EVERY_MINUTE);
+    MessageId schedule = publish("old", EVERY_MINUTE);
     advance(61_000);
 
-    MessageId deployed = publish("new", EVERY_MINUTE);
+    assertThat(publish("new", Recurrence.every(HOUR))).isEqualTo(schedule);
 
-    assertThat(lookup().message()).extracting(message -> message.id()).isEqualTo(deployed);
+    assertThat(schedule().rule()).isEqualTo(Recurrence.every(HOUR));
   }
 
   @Test
@@ -339,12 +315,7 @@ class SchedulesTest {
     assertThat(node.accepted(node.services().maintenance().purge(new Purge(QUEUE, null, 0))))
         .isOne();
     assertThat(lookup().state()).isEqualTo(JobStatus.State.RECURRING);
-    assertThat(
-            node.accepted(
-                node.services()
-                    .messaging()
-                    .cancel(new CancelRequest(QUEUE, "acme", List.of("nightly")))))
-        .containsExactly(CancelMessages.Result.CANCELLED);
+    assertThat(node.accepted(cancel())).containsExactly(CancelMessages.Result.CANCELLED);
 
     advance(120_000);
     assertThat(node.store().image().all(RecordKey.Type.PAYLOAD)).isEmpty();
@@ -389,7 +360,7 @@ class SchedulesTest {
     node.accepted(declare(scheduled("nightly", "newer", rule)));
     advance(150_000);
     assertThat(sink.bodies()).isEmpty();
-    assertThat(schedule().runs().skipped()).isZero();
+    assertThat(schedule().runs()).isEqualTo(new JobDetails.Schedule.Runs(0, 2, 0));
 
     node.accepted(change(ChangeSchedule.Action.RUN_NOW));
     advance(1_000);
@@ -424,156 +395,110 @@ class SchedulesTest {
     assertThat(links.keyTenant()).isEqualTo("acme");
     assertThat(schedule().runs().skippedInRow()).isZero();
 
-    node.accepted(node.services().admin().redrive(Redrive.ofFila(QUEUE + ".dlq", 0)));
+    Redrive all = Redrive.ofFila(QUEUE + ".dlq", 0);
+    assertThat(node.accepted(node.services().admin().redrive(all)).left())
+        .as("behind the next run")
+        .isOne();
     RecordingSink sink = work();
+    advance(100);
+    assertThat(node.accepted(node.services().admin().redrive(all)).moved()).isOne();
     advance(100);
     assertThat(sink.deliveries()).hasSize(2).allMatch(it -> it.message().traits().run() != null);
   }
 
   @ParameterizedTest
-  @CsvSource({"same, old", "changed, ''", "undeclared, ''", "run now, old"})
-  void shouldCancelARetryingRunUnlessNothingChanges(String action, String bodies) {
-    node.accepted(declare(scheduled("nightly", "old", EVERY_MINUTE)));
-    RecordingSink first = node.consume(QUEUE, 1, new RecordingSink().handingOver());
-    advance(60_100);
-    Delivery failed = first.deliveries().getFirst();
-    node.accepted(node.nack(QUEUE, failed.message().id(), failed.lease(), "broken"));
-    first.close();
+  @CsvSource({
+    "same, old",
+    "payload, new",
+    "rule, old",
+    "jitter, old",
+    "undeclared, old",
+    "restart, new"
+  })
+  void shouldRetryAFailedRunAfterADeployment(String change, String body) {
+    Recurrence daily = new Recurrence(0, "1 0 * * *", "");
+    override(Settings.of(Setting.RETRY_DELAYS, List.of(20_000L)));
+    node.accepted(declare(scheduled("nightly", "old", daily)));
+    Delivery failed = failRunAfter(60_100);
 
-    switch (action) {
-      case "same" -> publish("old", EVERY_MINUTE);
-      case "changed" -> publish("new", EVERY_MINUTE);
-      case "undeclared" -> node.accepted(declare());
-      default -> node.accepted(change(ChangeSchedule.Action.RUN_NOW));
+    node.accepted(
+        switch (change) {
+          case "rule" -> declare(scheduled("nightly", body, Recurrence.every(HOUR)));
+          case "jitter" -> declare(scheduled("nightly", body, daily.withJitter(HOUR)));
+          case "undeclared" -> declare();
+          default -> declare(scheduled("nightly", body, daily));
+        });
+    if (change.equals("restart")) {
+      node.crashAndRestart();
     }
     RecordingSink sink = work();
     advance(30_000);
 
-    assertThat(String.join(",", sink.bodies())).isEqualTo(bodies);
-    assertThat(sink.deliveries())
-        .allMatch(it -> it.message().id().equals(failed.message().id()) == action.equals("same"));
+    assertThat(sink.bodies()).containsExactly(body);
+    Delivery retry = sink.deliveries().getFirst();
+    assertThat(retry.message().id()).isEqualTo(failed.message().id());
+    assertThat(retry.message().attempts()).isOne();
+    assertThat(plannedMillis(retry)).isEqualTo(plannedMillis(failed));
+  }
+
+  /** The payload of the first attempt is still in the cache when the second one begins. */
+  @Test
+  void shouldGiveEachAttemptOfARunTheCurrentContentAlsoAsADeadLetter() {
+    override(Settings.of(Setting.RETRY_DELAYS, List.of(0L)).with(Setting.MAX_ATTEMPTS, 3));
+    publish("v1", EVERY_MINUTE);
+    RecordingSink sink = holdRuns();
+    advance(60_100);
+
+    for (String next : List.of("v2", "v3", "v4")) {
+      publish(next, EVERY_MINUTE);
+      fail(sink.deliveries().getLast());
+    }
+
+    RecordingSink dead = node.consume(QUEUE + ".dlq", 1);
+    advance(100);
+    assertThat(sink.bodies()).containsExactly("v1", "v2", "v3");
+    assertThat(dead.bodies()).containsExactly("v3");
   }
 
   @Test
-  void shouldEndOnlyTheSchedulesOfThePreviousDeclaration() {
-    publish("of a customer", EVERY_MINUTE);
-    PublishInput.Message kept = scheduled("kept", "kept", EVERY_MINUTE);
-    assertThat(node.accepted(declare(kept, scheduled("old", "old", EVERY_MINUTE))))
-        .isEqualTo(new DeclareSchedules.Declared(2, 0));
-    node.crashAndRestart();
-    override(Settings.NONE.with(Setting.PER_TENANT_BACKLOG, 1L));
-
-    assertThat(node.accepted(declare(kept, scheduled("renamed", "renamed", EVERY_MINUTE))))
-        .isEqualTo(new DeclareSchedules.Declared(1, 1));
+  void shouldRetryAFailedRunAtOnceOnRequest() {
+    override(Settings.of(Setting.RETRY_DELAYS, List.of(HOUR)));
+    publish("report", EVERY_MINUTE);
+    Delivery failed = failRunAfter(60_100);
     RecordingSink sink = work();
-    advance(61_000);
 
-    assertThat(sink.bodies()).containsExactlyInAnyOrder("of a customer", "kept", "renamed");
-    assertThat(node.accepted(declare())).isEqualTo(new DeclareSchedules.Declared(0, 2));
-    assertThat(node.store().image().all(RecordKey.Type.DECLARED_SCHEDULES)).isEmpty();
+    node.accepted(change(ChangeSchedule.Action.RUN_NOW));
+    advance(30_000);
+
+    assertThat(sink.deliveries())
+        .extracting(it -> it.message().id())
+        .containsExactly(failed.message().id());
   }
 
   @Test
-  void shouldRejectADeclarationAsAWhole() {
-    node.hooks.deciding("script", _ -> new EnqueueHookOutput("of-script", 1, List.of()));
-    override(Settings.NONE.with(Setting.ON_ENQUEUE, "script"));
-    node.accepted(declare(scheduled("nightly", "report", EVERY_MINUTE)));
-    node.accepted(send("job", new PublishOptions(UNSET, UNSET, "taken", 0)));
-    PublishInput.Message valid = scheduled("valid", "", EVERY_MINUTE);
-    var before = List.copyOf(node.store().image().all(RecordKey.Type.UNIQUE_KEY));
+  void shouldCancelAFailedRunWithItsSchedule() {
+    override(Settings.of(Setting.RETRY_DELAYS, List.of(20_000L)));
+    publish("report", EVERY_MINUTE);
+    failRunAfter(60_100);
+    RecordingSink sink = work();
 
-    assertThat(node.rejected(declare(valid, valid)).toString()).contains("schedules[1].unique_key");
-    assertThat(
-            node.rejected(declare(valid, new PublishInput.Message(valid.content(), ""))).toString())
-        .contains("schedules[1].repeat");
-    assertThat(
-            node.rejected(declare(valid, scheduled("n", "", new Recurrence(0, "* *", ""))))
-                .toString())
-        .contains("schedules[1].repeat.cron");
-    assertThat(node.rejected(declare(valid, scheduled("taken", "", EVERY_MINUTE))))
-        .isInstanceOf(Rejection.UniqueKeyConflict.class);
-    assertThat(
-            node.rejected(
-                    declare(Collections.nCopies(1_001, valid).toArray(PublishInput.Message[]::new)))
-                .toString())
-        .contains("at most 1000", "Publish each tenant's schedule");
+    assertThat(node.accepted(cancel())).containsExactly(CancelMessages.Result.CANCELLED);
+    advance(120_000);
 
-    assertThat(node.store().image().all(RecordKey.Type.UNIQUE_KEY)).isEqualTo(before);
+    assertThat(sink.bodies()).isEmpty();
   }
 
-  @Test
-  void shouldAcceptOnlySmallDeclarationsWhileTheDiskIsNearlyFull() {
-    node.freeSpace.leave(0);
-    advance(5_000);
-
-    node.accepted(declare(scheduled("nightly", "small", EVERY_MINUTE)));
-    assertThat(node.rejected(declare(scheduled("nightly", "x".repeat(70_000), EVERY_MINUTE))))
-        .isInstanceOf(Rejection.ResourceExhausted.class);
+  private Delivery failRunAfter(long millis) {
+    RecordingSink sink = holdRuns();
+    advance(millis);
+    Delivery run = sink.deliveries().getFirst();
+    fail(run);
+    sink.close();
+    return run;
   }
 
-  private CompletionStage<Result<Done>> change(ChangeSchedule.Action action) {
-    return node.services()
-        .maintenance()
-        .changeSchedule(new JobKey(QUEUE, "acme", "nightly"), action);
-  }
-
-  private CompletionStage<Result<DeclareSchedules.Declared>> declare(
-      PublishInput.Message... schedules) {
-    return node.services()
-        .messaging()
-        .declareSchedules(new PublishInput(QUEUE, List.of(schedules), 1, null));
-  }
-
-  private static PublishInput.Message scheduled(String key, String body, Recurrence rule) {
-    return new PublishInput.Message(
-        MessageContent.of(Map.of(), TestNode.bytes(body)).withRequestedTenant("acme"),
-        "",
-        new PublishOptions(UNSET, UNSET, key, 0).with(0, rule));
-  }
-
-  private MessageId publish(String body, Recurrence rule) {
-    return node.accepted(send(body, new PublishOptions(UNSET, UNSET, "nightly", 0).with(0, rule)));
-  }
-
-  private CompletionStage<Result<MessageId>> send(String body, PublishOptions options) {
-    MessageContent content =
-        MessageContent.of(Map.of(), TestNode.bytes(body)).withRequestedTenant("acme");
-    return node.publish(QUEUE, new PublishInput.Message(content, "", options), 1);
-  }
-
-  private RecordingSink work() {
-    return node.consume(
-        QUEUE,
-        10,
-        new RecordingSink(
-                run -> {
-                  var _ = node.ack(run);
-                })
-            .handingOver());
-  }
-
-  private void override(Settings settings) {
-    node.accepted(node.change(SettingsChange.override(Target.ofQueue(QUEUE), settings)));
-  }
-
-  private JobStatus lookup() {
-    return node.accepted(
-        node.services().messaging().lookup(new Lookup(QUEUE, "acme", "nightly", 0)));
-  }
-
-  private UniqueKeyState.Schedule schedule() {
-    return (UniqueKeyState.Schedule) lookup().details();
-  }
-
-  private void advance(long millis) {
-    node.scheduler.advanceMillis(millis);
-  }
-
-  private static long plannedMillis(Delivery run) {
-    return Objects.requireNonNull(run.message().traits().run()).plannedMillis();
-  }
-
-  private static long millis(String time) {
-    return Instant.parse(time).toEpochMilli();
+  private void fail(Delivery run) {
+    node.accepted(node.nack(QUEUE, run.message().id(), run.lease(), "broken"));
+    advance(10);
   }
 }

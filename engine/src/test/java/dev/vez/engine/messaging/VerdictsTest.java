@@ -125,7 +125,7 @@ class VerdictsTest {
     assertThat(
             settle(
                 new Settlement.Nack(
-                    job, "hangs", WorkReport.NONE, null, "", true, "x".repeat(999))))
+                    job, "hangs", WorkReport.NONE, null, "", true, "x".repeat(999), -1)))
         .containsExactly(RETRYING);
 
     assertThat(seenByScript).hasSize(1);

@@ -4,11 +4,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
- * A request for the status of the newest message with a unique key.
+ * A request for the status of a job. It has either a unique key or an ID.
  *
  * @param queue name of the queue
- * @param tenant the tenant with which the message was published; empty for none
- * @param uniqueKey the unique key of the message
+ * @param tenant the tenant with which the message was published. For a key, empty means none; for
+ *     an ID, any
+ * @param uniqueKey finds the newest job with this key, or else the job with this ID; may be empty
+ * @param messageId may be empty
  * @param waitMillis how long to wait for the message to end, 0 to {@link #WAIT_MILLIS_MAX}
  * @param cancelled completes when the caller no longer needs the answer, which ends the wait
  * @param isBound whether the caller's API key is bound to the tenant
@@ -17,6 +19,7 @@ public record Lookup(
     String queue,
     String tenant,
     String uniqueKey,
+    String messageId,
     long waitMillis,
     CompletionStage<Void> cancelled,
     boolean isBound) {
@@ -24,14 +27,14 @@ public record Lookup(
   /** Longest wait in milliseconds. Clients that wait longer repeat the call. */
   public static final long WAIT_MILLIS_MAX = 20_000;
 
-  /** Creates the request of a caller that may name any tenant. */
+  /** Creates the request by key of a caller that may name any tenant. */
   public Lookup(
       String queue,
       String tenant,
       String uniqueKey,
       long waitMillis,
       CompletionStage<Void> cancelled) {
-    this(queue, tenant, uniqueKey, waitMillis, cancelled, /* isBound= */ false);
+    this(queue, tenant, uniqueKey, "", waitMillis, cancelled, /* isBound= */ false);
   }
 
   /** Creates a request that is never cancelled. */

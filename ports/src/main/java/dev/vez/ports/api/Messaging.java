@@ -36,13 +36,16 @@ public interface Messaging {
    */
   CompletionStage<Result<List<CancelMessages.Result>>> cancel(CancelRequest request);
 
-  /** Replaces the declared schedules of a queue with these messages, completely or not at all. */
-  CompletionStage<Result<DeclareSchedules.Declared>> declareSchedules(PublishInput input);
-
   /**
-   * Returns the status of the newest message with a unique key, once the message has ended or the
-   * wait is over.
+   * Replaces the declared schedules of a queue with these messages, completely or not at all,
+   * unless a newer declaration is held. Repeating the call holds the declaration.
+   *
+   * @param isForced whether the declaration applies in any case, and becomes the newest
    */
+  CompletionStage<Result<DeclareSchedules.Declared>> declareSchedules(
+      PublishInput input, boolean isForced);
+
+  /** Returns the status of a job, once the job has ended or the wait is over. */
   CompletionStage<Result<JobStatus>> lookup(Lookup request);
 
   /**

@@ -4,6 +4,8 @@ import dev.vez.domain.config.Setting;
 import dev.vez.domain.config.Settings;
 import dev.vez.domain.config.SettingsChange;
 import dev.vez.domain.config.Target;
+import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * A queue to create with Fila's {@code CreateQueue}.
@@ -22,6 +24,12 @@ public record NewQueue(
     long visibilityTimeoutMillis,
     String clientId) {
 
+  /** Fila's clients expect the first retry at once. The delay then doubles, up to ten minutes. */
+  private static final List<Long> RETRY_DELAYS =
+      Stream.of(0, 1, 2, 4, 8, 16, 32, 64, 128, 256, 512, 600)
+          .map(seconds -> seconds * 1_000L)
+          .toList();
+
   /** A queue that an admin of all queues creates. */
   public NewQueue(
       String name, String onEnqueueScript, String onFailureScript, long visibilityTimeoutMillis) {
@@ -37,7 +45,9 @@ public record NewQueue(
   /** Returns the declaration that creates the queue. */
   public SettingsChange toChange() {
     Settings settings =
-        Settings.of(Setting.ON_ENQUEUE, onEnqueueScript).with(Setting.ON_FAILURE, onFailureScript);
+        Settings.of(Setting.ON_ENQUEUE, onEnqueueScript)
+            .with(Setting.ON_FAILURE, onFailureScript)
+            .with(Setting.RETRY_DELAYS, RETRY_DELAYS);
     if (visibilityTimeoutMillis != 0) {
       settings = settings.with(Setting.VISIBILITY_TIMEOUT, visibilityTimeoutMillis);
     }

@@ -4,7 +4,7 @@ import dev.vez.domain.message.Bytes;
 import dev.vez.domain.message.FailedAttempt;
 import dev.vez.domain.message.MessageMetadata;
 import dev.vez.domain.message.MessageState;
-import dev.vez.domain.record.UniqueKeyState;
+import dev.vez.domain.record.JobDetails;
 import dev.vez.ports.delivery.BatchKey;
 import dev.vez.ports.delivery.ConsumerIdentity;
 import dev.vez.ports.delivery.MessageContent;
@@ -53,7 +53,7 @@ public record PeekedMessages(List<PeekedMessage> messages, String nextPageToken)
       @Nullable Holder holder,
       String place,
       @Nullable FailedAttempt failure,
-      UniqueKeyState details,
+      JobDetails details,
       long idleMillis,
       Links links) {
 
@@ -69,7 +69,7 @@ public record PeekedMessages(List<PeekedMessage> messages, String nextPageToken)
           holder,
           place,
           /* failure= */ null,
-          details instanceof UniqueKeyState.Progress ? UniqueKeyState.NONE : details,
+          details instanceof JobDetails.Progress ? JobDetails.NONE : details,
           idleMillis,
           links);
     }
@@ -82,8 +82,10 @@ public record PeekedMessages(List<PeekedMessage> messages, String nextPageToken)
    *     keys
    * @param batch the batch of which it is a member, or null
    * @param runPlace for a schedule: the place of its unfinished run; otherwise empty
+   * @param isBlocked whether it waits for a running job with the same unique key
    */
-  public record Links(String keyTenant, @Nullable BatchKey batch, String runPlace) {}
+  public record Links(
+      String keyTenant, @Nullable BatchKey batch, String runPlace, boolean isBlocked) {}
 
   /**
    * The consumer that holds a lease.

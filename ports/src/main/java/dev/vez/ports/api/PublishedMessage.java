@@ -7,9 +7,15 @@ import dev.vez.domain.id.MessageId;
  *
  * @param id its ID
  * @param status what the publish did
- * @param uniqueKey the key for lookups and cancellations; empty for none
+ * @param uniqueKey the key that the producer or the script has chosen; empty for none
+ * @param hasHandle whether lookups and cancellations can find it by its ID
  */
-public record PublishedMessage(MessageId id, Status status, String uniqueKey) {
+public record PublishedMessage(MessageId id, Status status, String uniqueKey, boolean hasHandle) {
+
+  /** Creates the result for a message that has a handle only if it has a key. */
+  public PublishedMessage(MessageId id, Status status, String uniqueKey) {
+    this(id, status, uniqueKey, !uniqueKey.isEmpty());
+  }
 
   /** The statuses, as {@code vez.v1.PublishStatus} describes them. */
   public enum Status {
@@ -19,9 +25,8 @@ public record PublishedMessage(MessageId id, Status status, String uniqueKey) {
     REPLACED
   }
 
-  /** Returns this result for another message. A key that is the ID changes with the ID. */
+  /** Returns this result for another message. */
   public PublishedMessage as(MessageId other, Status newStatus) {
-    return new PublishedMessage(
-        other, newStatus, uniqueKey.equals(id.toString()) ? other.toString() : uniqueKey);
+    return new PublishedMessage(other, newStatus, uniqueKey, hasHandle);
   }
 }

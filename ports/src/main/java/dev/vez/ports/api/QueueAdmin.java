@@ -24,10 +24,9 @@ public interface QueueAdmin {
   /**
    * Moves dead letters back to their queue, the oldest message of each tenant first, and removes
    * their failed attempts. Works in small steps, between which other requests are handled.
-   * Completes with the number of moved messages once all are moved. A redrive continues even if the
-   * caller no longer waits for it.
+   * Completes once all are moved. A redrive continues even if the caller no longer waits for it.
    */
-  CompletionStage<Result<Long>> redrive(Redrive redrive);
+  CompletionStage<Result<Redriven>> redrive(Redrive redrive);
 
   /** Returns all queues, including dead-letter queues, ordered by name. */
   CompletionStage<Result<List<QueueSummary>>> listQueues();

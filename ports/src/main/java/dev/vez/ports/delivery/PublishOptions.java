@@ -19,7 +19,8 @@ import org.jspecify.annotations.Nullable;
  * @param batchTimeoutMillis if positive, makes the message a {@link Publication.FollowUp}
  * @param onConflict what happens if the unique key is held; null for a value that this version does
  *     not know
- * @param isIdKey whether the message's ID is its unique key, unless it has another key
+ * @param wantsHandle whether the message can be found by its ID even without a key or a kept
+ *     outcome
  * @param unsupported the error for an option that only a newer broker knows, or null
  */
 public record PublishOptions(
@@ -32,7 +33,7 @@ public record PublishOptions(
     @Nullable BatchKey batch,
     long batchTimeoutMillis,
     @Nullable OnConflict onConflict,
-    boolean isIdKey,
+    boolean wantsHandle,
     @Nullable String unsupported) {
 
   /** Leaves a duration to the script or the queue. */
@@ -55,8 +56,8 @@ public record PublishOptions(
         null,
         null,
         0,
-        uniqueKey.isEmpty() ? OnConflict.FAIL : OnConflict.REPLACE,
-        /* isIdKey= */ false,
+        uniqueKey.isEmpty() ? OnConflict.FAIL : OnConflict.REPLACE_ANY_TYPE,
+        /* wantsHandle= */ false,
         /* unsupported= */ null);
   }
 
@@ -71,8 +72,13 @@ public record PublishOptions(
         joined,
         timeout,
         onConflict,
-        isIdKey,
+        wantsHandle,
         unsupported);
+  }
+
+  /** Whether the message can be found by its ID. */
+  public boolean isTracked() {
+    return wantsHandle || !uniqueKey.isEmpty() || keepMillis > 0;
   }
 
   /** Returns a copy that takes the unset options from {@code other}. */
@@ -89,7 +95,7 @@ public record PublishOptions(
             batch,
             batchTimeoutMillis,
             uniqueKey.isEmpty() ? other.onConflict : onConflict,
-            isIdKey,
+            wantsHandle,
             unsupported);
   }
 
@@ -104,7 +110,7 @@ public record PublishOptions(
         batch,
         batchTimeoutMillis,
         onConflict,
-        isIdKey,
+        wantsHandle,
         unsupported);
   }
 
@@ -119,7 +125,7 @@ public record PublishOptions(
         batch,
         batchTimeoutMillis,
         rule,
-        isIdKey,
+        wantsHandle,
         unsupported);
   }
 }

@@ -58,6 +58,7 @@ public sealed interface Settlement {
    * @param stackTrace where the error occurred, or empty
    * @param isAbandoned whether the handler has ignored its stop signal, and still runs
    * @param jobType the type of a declined or abandoned job, for operators; may be empty
+   * @param backoffMillis the retry delay of the job's type, up to 7 days; -1 for the queue's
    */
   record Nack(
       LeasedMessage message,
@@ -66,12 +67,13 @@ public sealed interface Settlement {
       @Nullable Verdict verdict,
       String stackTrace,
       boolean isAbandoned,
-      String jobType)
+      String jobType,
+      long backoffMillis)
       implements Settlement {
 
     /** A nack without a stack trace or a job type, whose handler has returned. */
     public Nack(LeasedMessage message, String error, WorkReport report, @Nullable Verdict verdict) {
-      this(message, error, report, verdict, "", false, "");
+      this(message, error, report, verdict, "", false, "", -1);
     }
 
     /** A nack without a report or a verdict. */

@@ -4,6 +4,7 @@ import dev.vez.domain.config.Target;
 import dev.vez.domain.id.GroupId;
 import dev.vez.domain.message.BacklogPart;
 import dev.vez.domain.message.UniqueKeyClaim;
+import org.jspecify.annotations.Nullable;
 
 /** Why a request was rejected. Texts are for users and never contain payloads or keys. */
 public sealed interface Rejection {
@@ -112,7 +113,7 @@ public sealed interface Rejection {
    *
    * @param rejected what the publish would have created
    */
-  record UniqueKeyConflict(UniqueKeyClaim claim, UniqueKeyClaim.Kind rejected)
+  record UniqueKeyConflict(UniqueKeyClaim claim, @Nullable UniqueKeyClaim rejected)
       implements Rejection {}
 
   /**

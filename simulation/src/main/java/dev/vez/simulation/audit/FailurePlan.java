@@ -1,5 +1,7 @@
 package dev.vez.simulation.audit;
 
+import java.util.List;
+import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,6 +28,12 @@ public record FailurePlan(long delayMillis, int deadFromAttempts, @Nullable Stri
   /** What the broker does if a queue has no script, or if the script fails. */
   public static final FailurePlan NO_SCRIPT = new FailurePlan(BACKOFF, 0, null);
 
+  /** The backoff of the audited queues, in milliseconds. It starts short, so that runs drain. */
+  public static final List<Long> RETRY_DELAYS =
+      LongStream.of(0, 1, 2, 4, 8, 16, 32, 64, 128, 256, 512, 600)
+          .mapToObj(it -> it * 1_000)
+          .toList();
+
   /** Shortest delay after a worker has abandoned a job, in milliseconds. */
   public static final long ABANDONED_MILLIS_MIN = 60_000;
 
@@ -39,14 +47,11 @@ public record FailurePlan(long delayMillis, int deadFromAttempts, @Nullable Stri
     return Math.min(Math.round(2_000 * Math.pow(3, losses - 1)), 600_000);
   }
 
-  /** Returns the longest backoff after this number of failed attempts, in milliseconds. */
-  public static long backoffMillisMax(int attempts) {
-    return attempts < 2 ? 0 : Math.min(1_000L << Math.min(attempts - 2, 20), 600_000);
-  }
-
   /** Returns the shortest delay after this number of failed attempts, in milliseconds. */
   public long delayMillisMin(int attempts) {
-    return delayMillis == BACKOFF ? backoffMillisMax(attempts) * 3 / 4 : delayMillis;
+    return delayMillis == BACKOFF
+        ? RETRY_DELAYS.get(Math.min(attempts, RETRY_DELAYS.size()) - 1) * 3 / 4
+        : delayMillis;
   }
 
   /** Whether the message is a dead letter after this number of failed attempts. */

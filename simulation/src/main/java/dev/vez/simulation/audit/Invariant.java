@@ -36,12 +36,23 @@ public enum Invariant {
           + " leader change."),
   KEY_OF_NEWEST(
       "A unique key belongs to the newest message that its tenant has stored with it. A message that"
-          + " was replaced or cancelled is not leased again, even after a leader change. A redriven"
-          + " message regains its key, unless another message has it."),
+          + " was replaced or cancelled is not leased again, even after a leader change. A dead"
+          + " letter returns with its key, and only while no other job holds that."),
+  ONE_LEASE_PER_KEY("No two leases share a unique key."),
+  BLOCKED_JOB_CONTINUES(
+      "A job waits for its unique key only as long as an older job with that key has a lease."),
+  ID_NAMES_ONE_JOB(
+      "A lookup or cancellation by ID finds no other job, and no job of another tenant. It affects"
+          + " only that job, its members and its run."),
+  SKIP_KEEPS_REQUEST(
+      "After a skip, the holder of the key is as sure to run as the skipped job was: it expires no"
+          + " earlier, keeps its outcome as long, and survives the purge in progress. No batch"
+          + " cancels a request from outside that one of its members has skipped or replaced."),
+  RETRY_PAUSE_HAS_JOB("Each retry pause names a job that still waits in that lane or flow."),
 
   CONFLICTS_EXACT(
       "A publish ends a live message only if it asks to replace it. Messages, schedules and batches"
-          + " never replace or skip one of another kind. The answer says what has happened, and a"
+          + " never replace or skip one of another kind or job type. The answer says what has happened, and a"
           + " conflict or skip names the holder of the key."),
   DEAD_LETTERS_MOVE(
       "A message with too many failed attempts, or one that its worker or script gives up on,"
@@ -85,25 +96,30 @@ public enum Invariant {
   CHAINS_EXACT(
       "An ack succeeds if and only if each of its messages is published once or has a reason to be"
           + " skipped, even if the ack is late. They inherit the lane and tenant of the job. A"
-          + " cancelled job publishes nothing, and a replaced job does not take its key back."),
+          + " cancelled job publishes nothing, and a replaced job does not take its key back from a newer one."),
 
   BATCHES_EXACT(
       "A follow-up is released once, after the close and all members, with exact counts. No"
           + " complete batch waits after an entry, and none times out early or after its"
           + " cancellation. A close succeeds if and only if it or an earlier one found the batch open."),
 
-  CANCELLED_BATCH_ENDS(
-      "The follow-up of a cancelled batch never runs. Until its last member ends or it times out,"
-          + " the batch holds its key and no member is leased, even after a purge."),
+  CANCELLATION_FINAL(
+      "After an accepted cancellation, nothing that it covers gets a lease. A batch that ends"
+          + " before it is complete has cancelled its members, also in nested batches."),
   SCHEDULES_ON_TIME(
       "In log time, the runs of a schedule are never early, doubled, overlapping or postponed,"
-          + " even if it is published again. Each has the newest content, and none starts after a"
-          + " cancellation."),
-
+          + " even if it is changed. Each attempt has the newest content, and none starts after a"
+          + " cancellation. A pause outlives its schedule."),
+  PLANNED_TIMES_COUNTED(
+      "Each planned time starts one run, or is counted as skipped. A schedule that catches up skips"
+          + " no time within its window, unless it is paused."),
+  NEWEST_DECLARATION_APPLIES(
+      "While a declaration of schedules is renewed, no older one applies without force. Only a"
+          + " declaration ends a declared schedule."),
   OUTCOME_KEPT(
-      "A lookup shows the newest message of a key, with its own progress and result. An outcome is"
-          + " kept for as long as its producer requested, and no longer."),
-
+      "A lookup shows a job with its own progress and result, and as succeeded after its ack. An"
+          + " outcome says how its job has ended, and is kept for as long as its producer"
+          + " requested, and no longer."),
   ONE_MESSAGE_PER_KEY(
       "In log time, an idempotency key adds one message to its queue until its window ends and the"
           + " message has left the queue, and duplicates are answered with the ID of that message;"

@@ -5,6 +5,7 @@ import dev.vez.domain.command.CancelMessages;
 import dev.vez.domain.command.ChangeSettings;
 import dev.vez.domain.command.CloseBatch;
 import dev.vez.domain.command.Command;
+import dev.vez.domain.command.DeclareSchedules;
 import dev.vez.domain.command.ExtendLease;
 import dev.vez.domain.command.FailLeases;
 import dev.vez.domain.command.GroupCommand;
@@ -18,6 +19,7 @@ import dev.vez.domain.command.RevokeApiKey;
 import dev.vez.domain.config.Setting;
 import dev.vez.domain.config.SettingsChange;
 import dev.vez.domain.id.MessagePosition;
+import dev.vez.domain.message.JobRef;
 import dev.vez.domain.message.MessageMetadata;
 import dev.vez.domain.message.NewMessage;
 import dev.vez.domain.message.OnConflict;
@@ -176,10 +178,44 @@ final class EntryMutants {
                 Wrappers.commands(
                     CancelMessages.class,
                     it ->
+                        CancelMessages.ofKeys(
+                            it.queue(),
+                            it.jobs().stream().map(job -> job.uniqueKey() + "-other").toList())))
+            .when(Scenario::hasSchedules),
+        new Mutant(
+                Invariant.ID_NAMES_ONE_JOB,
+                "id-of-any-tenant",
+                "A cancellation by ID also finds the jobs of other tenants.",
+                Wrappers.commands(
+                    CancelMessages.class,
+                    it ->
                         new CancelMessages(
                             it.queue(),
-                            it.uniqueKeys().stream().map(key -> key + "-other").toList())))
-            .when(Scenario::hasSchedules),
+                            it.jobs().stream()
+                                .map(job -> new JobRef(job.uniqueKey(), job.id(), ""))
+                                .toList())))
+            .needing(Feature.RESULTS),
+        new Mutant(
+                Invariant.SKIP_KEEPS_REQUEST,
+                "skip-forgets-request",
+                "The holder of a key still expires, although the job that it skips would not.",
+                options(
+                    it -> it.onConflict() == OnConflict.SKIP ? with(it, 1, OnConflict.SKIP) : it))
+            .needing(Feature.RESULTS),
+        new Mutant(
+                Invariant.NEWEST_DECLARATION_APPLIES,
+                "last-declaration-wins",
+                "Any process that declares its schedules overrides a newer release.",
+                Wrappers.commands(
+                    DeclareSchedules.class,
+                    it ->
+                        new DeclareSchedules(
+                            it.queue(),
+                            it.schedules(),
+                            it.tenantBytesMax(),
+                            it.hash(),
+                            DeclareSchedules.Mode.FORCE)))
+            .needing(Feature.SCHEDULES, Feature.REPAIRS),
         new Mutant(
                 Invariant.CONFLICTS_EXACT,
                 "conflict-always-replaces",
@@ -197,7 +233,7 @@ final class EntryMutants {
                 options(it -> it.withBatch(null)))
             .needing(Feature.BATCHES),
         new Mutant(
-                Invariant.CANCELLED_BATCH_ENDS,
+                Invariant.CANCELLATION_FINAL,
                 "cancelled-batch-runs",
                 "Cancelling a batch only closes it.",
                 Wrappers.commands(

@@ -39,8 +39,9 @@ class ForwardingMessaging implements Messaging {
   }
 
   @Override
-  public CompletionStage<Result<DeclareSchedules.Declared>> declareSchedules(PublishInput input) {
-    return messaging.declareSchedules(input);
+  public CompletionStage<Result<DeclareSchedules.Declared>> declareSchedules(
+      PublishInput input, boolean isForced) {
+    return messaging.declareSchedules(input, isForced);
   }
 
   @Override

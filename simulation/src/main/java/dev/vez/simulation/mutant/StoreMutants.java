@@ -5,8 +5,14 @@ import dev.vez.domain.config.Settings;
 import dev.vez.domain.id.MessagePosition;
 import dev.vez.domain.id.QueueId;
 import dev.vez.domain.message.MessageMetadata;
+import dev.vez.domain.message.MessageTraits;
+import dev.vez.domain.message.RowKind;
+import dev.vez.domain.record.DelayedMessageRecord;
 import dev.vez.domain.record.GroupRecord;
 import dev.vez.domain.record.IdempotencyKeyRecord;
+import dev.vez.domain.record.JobDetails;
+import dev.vez.domain.record.JobRecord;
+import dev.vez.domain.record.LaneRecord;
 import dev.vez.domain.record.LaneTimerRecord;
 import dev.vez.domain.record.LeaseRecord;
 import dev.vez.domain.record.MessageRecord;
@@ -15,8 +21,6 @@ import dev.vez.domain.record.QueueRecord;
 import dev.vez.domain.record.RecordKey;
 import dev.vez.domain.record.StateRecord;
 import dev.vez.domain.record.SweepTask;
-import dev.vez.domain.record.UniqueKeyRecord;
-import dev.vez.domain.record.UniqueKeyState;
 import dev.vez.ports.storage.ForwardingStore;
 import dev.vez.ports.storage.StoreException;
 import dev.vez.simulation.audit.Invariant;
@@ -124,8 +128,8 @@ final class StoreMutants {
                 "The store does not write the outcomes of jobs.",
                 dropping(
                     it ->
-                        it instanceof Mutation.Put(UniqueKeyRecord key, _)
-                            && key.state() instanceof UniqueKeyState.Outcome))
+                        it instanceof Mutation.Put(JobRecord job, _)
+                            && job.details() instanceof JobDetails.Outcome))
             .needing(Feature.RESULTS),
         new Mutant(
                 Invariant.LANES_ADVANCE,
@@ -185,7 +189,66 @@ final class StoreMutants {
                         it.turn(),
                         it.clockOffsetMillis(),
                         it.erasure(),
-                        it.erasedIndex()))),
+                        it.erasedIndex(),
+                        it.leaderSinceMicros()))),
+        new Mutant(
+                Invariant.ONE_LEASE_PER_KEY,
+                "keys-not-locked",
+                "All leases of keyed jobs are stored with the same key, but run at the same time.",
+                storing(
+                    LeaseRecord.class,
+                    it -> with(it, withSharedKey(it.message()), it.chargedMicros())))
+            .needing(Feature.RESULTS),
+        new Mutant(
+                Invariant.BLOCKED_JOB_CONTINUES,
+                "delayed-job-blocked",
+                "A delayed job is stored as blocked, although no lease has its key.",
+                storing(
+                    DelayedMessageRecord.class,
+                    it ->
+                        it.kind() == RowKind.MESSAGE
+                            ? new DelayedMessageRecord(
+                                it.queue(),
+                                it.tenant(),
+                                it.dueMicros(),
+                                it.position(),
+                                it.message(),
+                                RowKind.BLOCKED)
+                            : it))
+            .needing(Feature.RESULTS),
+        new Mutant(
+                Invariant.RETRY_PAUSE_HAS_JOB,
+                "pause-forgets-its-job",
+                "A lane waits for a retry, but does not know whose.",
+                storing(
+                    LaneRecord.class,
+                    it ->
+                        new LaneRecord(
+                            it.queue(),
+                            it.tenant(),
+                            it.lane(),
+                            it.waiting(),
+                            it.leased(),
+                            it.first(),
+                            it.front(),
+                            it.pausedUntilMicros(),
+                            it.tokens(),
+                            it.timerMicros(),
+                            it.requestedUntilMicros(),
+                            /* pausedBy= */ null)))
+            .needing(Feature.LANES, Feature.BATCHES),
+        new Mutant(
+                Invariant.PLANNED_TIMES_COUNTED,
+                "skipped-times-not-counted",
+                "A schedule is stored without the number of its skipped times.",
+                storing(
+                    JobRecord.class,
+                    job ->
+                        job.details() instanceof JobDetails.Schedule it
+                            ? job.with(
+                                it.with(new JobDetails.Schedule.Runs(it.runs().lastMillis(), 0, 0)))
+                            : job))
+            .needing(Feature.SCHEDULES),
         new Mutant(
             Invariant.ORDER_KEPT,
             "order-not-kept",
@@ -249,6 +312,12 @@ final class StoreMutants {
                 it.deadLetters(),
                 it.clientId(),
                 it.sweeps()));
+  }
+
+  private static MessageMetadata withSharedKey(MessageMetadata message) {
+    return message.traits().uniqueKey().isEmpty()
+        ? message
+        : message.with(new MessageTraits("shared", 0, 0).withTracking(message.traits().tracking()));
   }
 
   private static MessageMetadata withOneLimit(MessageMetadata message) {

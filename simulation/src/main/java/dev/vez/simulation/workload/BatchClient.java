@@ -21,6 +21,7 @@ import dev.vez.ports.delivery.Delivery;
 import dev.vez.ports.delivery.MessageContent;
 import dev.vez.ports.delivery.PublishOptions;
 import dev.vez.ports.delivery.SettleInput;
+import dev.vez.ports.delivery.Settled;
 import dev.vez.ports.delivery.Settlement;
 import dev.vez.ports.delivery.Settlement.AckAndPublish.Next;
 import dev.vez.ports.delivery.Verdict;
@@ -168,7 +169,9 @@ final class BatchClient {
 
   private void create(String queue) {
     Settings settings =
-        Settings.NONE
+        publishes
+            .withAnyBackoff(Settings.NONE)
+            .with(Setting.KEEP_ORDER, chance().percent(25))
             .with(Setting.ON_ENQUEUE, queue.equals(QUEUES.getFirst()) ? Scripts.BY_HEADERS : "")
             .with(Setting.MAX_ATTEMPTS, 3L)
             .with(Setting.VISIBILITY_TIMEOUT, LEASE_MILLIS);
@@ -181,7 +184,7 @@ final class BatchClient {
   }
 
   private void open(String queue, String tenant, String key) {
-    Opened outer = opened.isEmpty() || chance().percent(80) ? null : recent();
+    Opened outer = opened.isEmpty() || chance().percent(60) ? null : recent();
     boolean isNested = outer != null && outer.tenant().equals(tenant);
     Draft followUp = followUp(queue, key).in(outer != null && isNested ? outer.batch() : null);
     publish(
@@ -196,7 +199,7 @@ final class BatchClient {
           if (chance().percent(60)) {
             whileFaulty(chance().skewed(1, 500_000), () -> close(batch));
           }
-          if (scenario.has(Feature.REPAIRS) && tenant.equals(CALM) && !isNested) {
+          if (scenario.has(Feature.REPAIRS) && chance().percent(30)) {
             whileFaulty(chance().skewed(1, 500_000), () -> repair(batch));
           }
           if (chance().percent(15)) {
@@ -243,8 +246,10 @@ final class BatchClient {
   /** Cancels a batch, and often purges or restarts it while its members are still there. */
   private void cancel(Opened batch) {
     BatchKey key = batch.batch();
-    if (chance().percent(50)) {
+    if (chance().percent(35)) {
       cancel(key.queue(), batch.tenant(), key.uniqueKey());
+    } else if (chance().percent(50)) {
+      publishes.cancel(key.queue(), batch.tenant(), MessageId.parse(key.messageId()).orElseThrow());
     } else {
       calls.call(node -> node.messaging().closeBatch(batch.tenant(), key, true), _ -> {});
     }
@@ -296,10 +301,15 @@ final class BatchClient {
     }
     String tenant = job.content().requestedTenant();
     if (!job.uniqueKey().isEmpty() && chance().percent(40)) {
-      if (chance().percent(50)) {
+      if (chance().percent(20)) {
         cancel(job.queue(), tenant, job.uniqueKey());
+      } else if (chance().percent(20)) {
+        publishes.cancel(job.queue(), tenant, lease.id());
       } else {
-        publish(tenant, keyed(job.queue(), job.uniqueKey()), _ -> {});
+        publish(
+            tenant,
+            keyed(job.queue(), job.uniqueKey()).in(chance().percent(50) ? job.batch() : null),
+            _ -> {});
       }
     }
     // Sometimes the lease expires first, so that the ack is late.
@@ -316,7 +326,11 @@ final class BatchClient {
                 dice < 50
                     ? new Verdict.Permanent()
                     : new Verdict.RetryAfter(chance().skewed(0L, 500L));
-            settle(job, new Settlement.Nack(lease, "failed", WorkReport.NONE, verdict));
+            settle(
+                job,
+                chance().percent(30)
+                    ? publishes.nack(lease)
+                    : new Settlement.Nack(lease, "failed", WorkReport.NONE, verdict));
             if (chance().percent(40)) {
               // This ack is late too, or the job returns while the scripts run.
               whileFaulty(chance().skewed(0, 100_000), () -> ackAndPublish(job, lease));
@@ -351,9 +365,9 @@ final class BatchClient {
     publishes.ack(
         job.queue(),
         new Settlement.AckAndPublish(lease, WorkReport.NONE, publish, /* denial= */ null),
-        hasSucceeded -> {
+        answer -> {
           for (Next each : publish) {
-            if (!hasSucceeded) {
+            if (answer != Settled.APPLIED) {
               refused.add(each.content().payload());
             } else if (tenant.equals(CALM) && lasts(each.options())) {
               promised.add(each.content().payload());
@@ -396,7 +410,7 @@ final class BatchClient {
   private Draft job(String queue) {
     return keyed(
         queue,
-        chance().percent(30) ? chance().any(chance().percent(85) ? JOB_KEYS : BATCH_KEYS) : "");
+        chance().percent(40) ? chance().any(chance().percent(85) ? JOB_KEYS : BATCH_KEYS) : "");
   }
 
   private String batchKey() {
@@ -406,8 +420,8 @@ final class BatchClient {
   private Draft keyed(String queue, String key) {
     long delayMillis = chance().percent(20) ? chance().skewed(1L, 2_000L) : 0;
     long ttlMillis = chance().percent(10) ? chance().skewed(1L, 2_000L) : 0;
-    boolean isIdKey = chance().percent(15);
-    long keepMillis = isIdKey || !key.isEmpty() ? keepMillis() : 0;
+    boolean wantsHandle = chance().percent(15);
+    long keepMillis = wantsHandle || !key.isEmpty() ? keepMillis() : 0;
     PublishOptions options =
         new PublishOptions(
             delayMillis,
@@ -419,7 +433,7 @@ final class BatchClient {
             null,
             0,
             OnConflict.FAIL,
-            isIdKey,
+            wantsHandle,
             null);
     return new Draft(queue, key.isEmpty() ? options : publishes.withKey(options, key));
   }
@@ -447,7 +461,7 @@ final class BatchClient {
       return MessageContent.of(headers, Bytes.wrap(payload)).withLane("");
     }
     return LaneAdministrator.inAnyLane(
-        MessageContent.of(headers, Bytes.wrap(payload)), scenario, chance());
+        publishes.withAnyType(MessageContent.of(headers, Bytes.wrap(payload))), scenario, chance());
   }
 
   private void whileFaulty(long afterMicros, Runnable task) {

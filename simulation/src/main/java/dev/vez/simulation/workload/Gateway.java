@@ -150,7 +150,14 @@ final class Gateway {
           case ACK -> new Settlement.Ack(message, held.report());
           case NACK ->
               new Settlement.Nack(
-                  message, "", WorkReport.NONE, call.verdict(), "", call.isAbandoned(), "");
+                  message,
+                  "",
+                  WorkReport.NONE,
+                  call.verdict(),
+                  "",
+                  call.isAbandoned(),
+                  "",
+                  /* backoffMillis= */ -1);
           case EXTEND -> new Settlement.Extend(message, call.durationMillis());
         };
     return connection
@@ -217,7 +224,7 @@ final class Gateway {
                 connection,
                 called,
                 () -> connection.node().admin().redrive(redrive),
-                moved -> world.happened(new Event.Redriven(called.call(), moved)),
+                result -> world.happened(new Event.Redriven(called.call(), result.moved())),
                 _ -> {}));
   }
 

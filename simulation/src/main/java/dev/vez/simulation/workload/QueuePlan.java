@@ -3,6 +3,7 @@ package dev.vez.simulation.workload;
 import dev.vez.domain.config.Setting;
 import dev.vez.domain.config.Settings;
 import dev.vez.ports.hooks.EnqueueHookOutput;
+import dev.vez.simulation.audit.FailurePlan;
 import dev.vez.simulation.world.SeededRandom;
 import java.util.ArrayList;
 import java.util.List;
@@ -152,6 +153,7 @@ record QueuePlan(
         .with(Setting.ON_ENQUEUE, hasScript ? Scripts.BY_HEADERS : "")
         .with(Setting.ON_FAILURE, hasFailureScript ? Scripts.FAILURE_BY_HEADERS : "")
         .with(Setting.KEEP_ORDER, keepsOrder)
+        .with(Setting.RETRY_DELAYS, FailurePlan.RETRY_DELAYS)
         .with(Setting.VISIBILITY_TIMEOUT, visibilityMillis);
   }
 }

@@ -3,7 +3,6 @@ package dev.vez.simulation.world;
 import dev.vez.domain.command.AckAndPublish;
 import dev.vez.domain.command.AckMessages;
 import dev.vez.domain.command.AckReturnedMessage;
-import dev.vez.domain.command.CancelMessages;
 import dev.vez.domain.command.ChangeBatch;
 import dev.vez.domain.command.CloseBatch;
 import dev.vez.domain.command.PublishMessages;
@@ -17,12 +16,11 @@ import dev.vez.domain.message.OnConflict;
 import dev.vez.domain.message.Place;
 import dev.vez.domain.message.Publication;
 import dev.vez.domain.message.RowKind;
+import dev.vez.domain.record.JobDetails;
+import dev.vez.domain.record.JobRecord;
 import dev.vez.domain.record.Mutation;
 import dev.vez.domain.record.PayloadRecord;
-import dev.vez.domain.record.RecordKey;
 import dev.vez.domain.record.StateRecord;
-import dev.vez.domain.record.UniqueKeyRecord;
-import dev.vez.domain.record.UniqueKeyState;
 import dev.vez.ports.storage.RecordImage;
 import dev.vez.simulation.audit.Invariant;
 import dev.vez.simulation.world.CatalogueReading.Executed;
@@ -59,24 +57,37 @@ final class BatchRules {
     /** How many of the dropped members may have succeeded instead, if an ack came first. */
     long uncertain;
 
+    /** How many members may have been skipped for outside jobs, besides those that are counted. */
+    long mayBeSkipped;
+
     boolean isClosed;
+
+    /** The batch of which its follow-up is a member, or null. */
+    final @Nullable BatchRef outer;
+
+    final long timeoutMicros;
+
+    /** It does not time out before this log time. */
+    long deadlineMicros;
+
+    /** Whether it was open at the start of the current entry, and its time was over. */
+    boolean mayTimeOut;
 
     /**
      * Until when a repeated close must succeed, in log time; 0 unless one has certainly succeeded.
      */
     long closeRepeatsUntilMicros;
 
-    /** Whether a command has cancelled it. In the current entry, that may have come too late. */
+    /** Whether a command of this entry has cancelled it. */
     boolean isCancelled;
-
-    /** Whether an earlier entry has cancelled it. */
-    boolean wasCancelled;
 
     /** Whether an administrator has released the follow-up in this entry. */
     boolean isReleased;
 
-    Batch(QueueKey key) {
+    Batch(QueueKey key, @Nullable BatchRef outer, long timeoutMillis) {
       this.key = key;
+      this.outer = outer;
+      this.timeoutMicros = timeoutMillis * 1_000;
     }
 
     void cancel() {
@@ -93,7 +104,8 @@ final class BatchRules {
 
     boolean matches(BatchCounts counts) {
       return counts.unfinished() == 0
-          && counts.total() == ended.total()
+          && counts.total() >= ended.total()
+          && counts.total() <= ended.total() + mayBeSkipped
           && counts.failed() == ended.failed()
           && counts.succeeded() >= ended.succeeded()
           && counts.succeeded() <= ended.succeeded() + uncertain
@@ -116,9 +128,6 @@ final class BatchRules {
 
   /** The same, including those that have ended since the store was opened. */
   private final Map<MessageId, Batch> known = new HashMap<>();
-
-  /** The timeouts of deleted batches, in log time. Their members stay cancelled until then. */
-  private final Map<MessageId, Long> deleted = new HashMap<>();
 
   BatchRules(BiConsumer<Invariant, String> misstep, LedgerEntry entry, ExpectedAnswers answers) {
     this.misstep = misstep;
@@ -163,22 +172,20 @@ final class BatchRules {
   }
 
   /** Starts from the contents of a store. */
-  void restore(RecordImage image, Stream<Standing> messages) {
-    for (StateRecord record : image.all(RecordKey.Type.UNIQUE_KEY)) {
-      if (record instanceof UniqueKeyRecord name && name.place().kind() == RowKind.FOLLOW_UP) {
-        UniqueKeyState.Batch stored = UniqueKeyState.Batch.of(name.state());
-        Batch batch = new Batch(new QueueKey(name.queue(), name.uniqueKey()));
+  void restore(RecordImage image) {
+    for (StateRecord record : image.all()) {
+      if (record instanceof JobRecord job && job.details() instanceof JobDetails.Batch stored) {
+        Standing followUp = Objects.requireNonNull(entry.now(job.id()));
+        Batch batch =
+            new Batch(followUp.anyKey(), followUp.traits().batch(), stored.timeoutMillis());
         batch.ended = stored.counts().plus(new BatchCounts(-stored.counts().unfinished(), 0, 0, 0));
         batch.isClosed = stored.isClosed();
-        batch.isCancelled = stored.isCancelled();
-        batch.wasCancelled = stored.isCancelled();
-        known.put(name.message(), batch);
-        batches.put(name.message(), batch);
-      } else if (record instanceof UniqueKeyRecord name && name.uniqueKey().startsWith("!")) {
-        deleted.put(name.message(), name.place().micros());
+        batch.deadlineMicros = stored.deadlineMicros();
+        known.put(job.id(), batch);
+        batches.put(job.id(), batch);
       }
     }
-    messages.forEach(each -> join(each.message().id(), each.traits().batch()));
+    entry.allBefore().forEach(each -> join(each.message().id(), each.traits().batch()));
   }
 
   /** Whether any follow-up waits. */
@@ -186,33 +193,75 @@ final class BatchRules {
     return !batches.isEmpty();
   }
 
-  /** Whether a message was a waiting follow-up after the last entry that was judged. */
-  boolean isWaiting(Standing message) {
-    return batches.containsKey(message.message().id());
+  /** Whether a batch, or one around it, had ended before this entry. False for null. */
+  boolean wasCancelled(@Nullable BatchRef ref) {
+    if (ref == null) {
+      return false;
+    }
+    Standing followUp = entry.before(ref.id());
+    return followUp == null
+        ? !batches.containsKey(ref.id())
+        : followUp.kind() != RowKind.FOLLOW_UP
+            || entry.wasCancelled(followUp)
+            || wasCancelled(followUp.traits().cancelledWith());
   }
 
-  /** Whether this entry or an earlier one has cancelled a batch. False for null. */
-  boolean isCancelled(@Nullable BatchRef ref) {
-    return ref != null && (isCancelledFollowUp(ref.id()) || deleted.containsKey(ref.id()));
+  /**
+   * Whether this entry or an earlier one has ended a batch, or one around it, other than by
+   * completing it. False for null.
+   */
+  boolean mayBeCancelled(@Nullable BatchRef ref) {
+    return ref != null && (wasCancelled(ref) || mayBeCancelled(ref.id()));
   }
 
-  /** Whether a batch is cancelled from the start to the end of this entry. False for null. */
-  boolean staysCancelled(@Nullable BatchRef ref) {
-    return ref != null && wasCancelledFollowUp(ref.id()) && entry.now(ref.id()) != null;
+  private boolean mayBeCancelled(MessageId id) {
+    Batch batch = batches.get(id);
+    Standing followUp = entry.now(id);
+    return batch == null
+        || batch.isReleased
+        || followUp == null
+        || !followUp.queue().equals(batch.key.queue())
+        || entry.isTenantCancelled(followUp)
+        || mayBeCancelled(followUp.traits().cancelledWith());
   }
 
+  /** Whether a command of this entry has cancelled the batch of a follow-up. */
   boolean isCancelledFollowUp(MessageId id) {
     Batch batch = batches.get(id);
     return batch != null && batch.isCancelled;
   }
 
-  boolean wasCancelledFollowUp(MessageId id) {
-    Batch batch = batches.get(id);
-    return batch != null && batch.wasCancelled;
+  boolean mayTimeOut(MessageId followUp) {
+    Batch batch = batches.get(followUp);
+    return batch != null && batch.mayTimeOut;
+  }
+
+  /** Whether a batch is {@code outer}, or is nested in it. */
+  boolean isWithin(@Nullable BatchRef ref, BatchRef outer) {
+    Batch batch = ref == null ? null : known.get(ref.id());
+    return outer.equals(ref) || (batch != null && isWithin(batch.outer, outer));
+  }
+
+  /**
+   * Counts a member that may have been skipped for a job outside its batch, after {@link #read}.
+   */
+  void skipped(BatchRef ref, boolean isCertainIfOpen) {
+    Batch batch = batches.get(ref.id());
+    if (batch == null) {
+      return;
+    }
+    if (isCertainIfOpen && batch.isOpen() && !mayBeCancelled(ref)) {
+      batch.ended = batch.ended.plus(new BatchCounts(0, 0, 0, 1));
+    } else {
+      batch.mayBeSkipped++;
+    }
   }
 
   /** Follows the commands of an entry that open, fill, close and cancel batches. */
   void read(List<Executed> commands, PublishReading published) {
+    batches
+        .values()
+        .forEach(it -> it.mayTimeOut = !it.isClosed && it.deadlineMicros <= entry.nowMicros());
     Set<MessageId> fromAcks = new HashSet<>();
     for (Executed executed : commands) {
       switch (executed.command()) {
@@ -221,27 +270,19 @@ final class BatchRules {
             publish.messages().stream()
                 .filter(each -> published.accepted.containsKey(each.id()))
                 .forEach(each -> accept(publish.queue(), each, fromAcks.contains(each.id())));
-        case CloseBatch(var ref, var isCancelled) when !isCancelled -> close(ref.id());
+        case CloseBatch(var ref, var isCancelled) when !isCancelled -> close(ref);
         case CloseBatch(var ref, _) when batches.containsKey(ref.id()) ->
             Objects.requireNonNull(batches.get(ref.id())).cancel();
         case ChangeBatch change ->
             repair(Objects.requireNonNull(change.followUp()), change.action());
-        case CancelMessages(var queue, var keys) ->
-            batches.values().stream()
-                .filter(it -> it.key.queue().equals(queue) && keys.contains(it.key.uniqueKey()))
-                .forEach(Batch::cancel);
         default -> {}
       }
     }
   }
 
-  /**
-   * The workload only repairs batches that no tenant's or outer batch's cancellation can affect.
-   */
   private void repair(MessageId id, ChangeBatch.Action action) {
     Batch batch = batches.get(id);
-    Standing before = entry.before(id);
-    if (batch == null || before == null || batch.isReleased) {
+    if (batch == null || batch.isReleased) {
       return;
     }
     switch (action) {
@@ -252,34 +293,15 @@ final class BatchRules {
         }
       }
       case CANCEL -> batch.cancel();
-      case DELETE -> {
-        batch.cancel();
-        deleted.put(id, batch.unfinished.isEmpty() ? 0 : before.untilMicros());
-      }
     }
   }
 
-  private void judgeMembersOfDeleted() {
-    if (deleted.values().stream().anyMatch(micros -> micros > entry.nowMicros())
-        && entry
-            .allBefore()
-            .anyMatch(
-                it ->
-                    it.traits().batch() != null
-                        && deleted.getOrDefault(it.traits().batch().id(), 0L) > entry.nowMicros()
-                        && hasStarted(it.message().id())
-                        && Objects.requireNonNull(entry.now(it.message().id()))
-                            .queue()
-                            .equals(it.queue()))) {
-      misstep.accept(Invariant.CANCELLED_BATCH_ENDS, "a member of a deleted batch was leased");
-    }
-  }
-
-  private void close(MessageId id) {
+  private void close(BatchRef ref) {
+    MessageId id = ref.id();
     Batch batch = known.get(id);
-    if (batch != null && batch.isOpen() && batches.containsKey(id)) {
+    if (batch != null && batch.isOpen() && !wasCancelled(ref)) {
       batch.isClosed = true;
-      if (entry.now(id) != null && !mayHaveTimedOut(id)) {
+      if (!mayBeCancelled(ref)) {
         batch.closeRepeatsUntilMicros = entry.nowMicros() + CLOSE_REPEATS_MICROS;
       }
     }
@@ -292,11 +314,6 @@ final class BatchRules {
     }
   }
 
-  private boolean mayHaveTimedOut(MessageId followUp) {
-    Standing before = entry.before(followUp);
-    return before != null && before.untilMicros() <= entry.nowMicros();
-  }
-
   /** Evaluates an entry, after {@link #read}. */
   void judge(List<Executed> commands, PublishReading published) {
     Set<MessageId> succeeded = new HashSet<>();
@@ -307,9 +324,9 @@ final class BatchRules {
             judgePublished(ack, succeeded.add(ack.message().id()));
         case AckAndPublish ack -> {
           Standing job = entry.before(ack.message().id());
-          if (job != null && !entry.wasCancelled(job)) {
+          if (job != null) {
             judgeUnpublished(ack, job);
-            if (maySkipAll(ack)) {
+            if (maySkipAll(ack) || entry.mayHaveDropped(job)) {
               acked.add(ack.message().id());
             }
           }
@@ -323,9 +340,10 @@ final class BatchRules {
       batch.unfinished.removeIf(
           member -> hasEnded(batch, member, succeeded.contains(member), acked.contains(member)));
     }
-    batches.entrySet().removeIf(each -> !judgeFollowUp(each.getKey(), each.getValue()));
-    batches.values().forEach(batch -> batch.wasCancelled = batch.isCancelled);
-    judgeMembersOfDeleted();
+    List<MessageId> ended =
+        batches.keySet().stream().filter(id -> !judgeFollowUp(id, published)).toList();
+    ended.forEach(batches::remove);
+    batches.values().forEach(batch -> batch.isReleased = false);
   }
 
   /**
@@ -356,25 +374,24 @@ final class BatchRules {
           "an ack has published twice, with a lost lease or without ending " + job);
     } else if (entry.wasCancelled(job)) {
       misstep.accept(Invariant.CHAINS_EXACT, "a cancelled job has published: " + job);
-    } else if (job.isLast()
-        && ack.publish().stream()
-            .filter(each -> each.queue().equals(job.queue()))
-            .flatMap(each -> each.messages().stream())
-            .anyMatch(each -> each.publication().uniqueKey().equals(job.traits().uniqueKey()))) {
-      misstep.accept(Invariant.CHAINS_EXACT, "a replaced job has taken its key back: " + job);
     }
   }
 
   private void accept(QueueId queue, NewMessage message, boolean isFromAck) {
     BatchRef ref = message.publication().batch();
     Batch joined = ref == null ? null : batches.get(ref.id());
-    if (ref != null && !isFromAck && (joined == null || !joined.isOpen())) {
+    if (ref != null && !isFromAck && (joined == null || !joined.isOpen() || wasCancelled(ref))) {
       misstep.accept(
           Invariant.BATCHES_EXACT, "a producer has joined a batch that is not open: " + ref);
     }
     join(message.id(), ref);
-    if (message.publication() instanceof Publication.FollowUp) {
-      Batch opened = new Batch(new QueueKey(queue, message.publication().uniqueKey()));
+    if (joined != null) {
+      joined.deadlineMicros = entry.nowMicros() + joined.timeoutMicros;
+    }
+    if (message.publication() instanceof Publication.FollowUp followUp) {
+      Batch opened =
+          new Batch(new QueueKey(queue, followUp.uniqueKey()), ref, followUp.timeoutMillis());
+      opened.deadlineMicros = entry.nowMicros() + opened.timeoutMicros;
       opened.isClosed = isFromAck;
       batches.put(message.id(), opened);
       known.put(message.id(), opened);
@@ -411,28 +428,34 @@ final class BatchRules {
     return true;
   }
 
+  /** Whether a batch waits for a job that it covers instead of the job's own, nested batch. */
+  private boolean coversStandIn(MessageId followUp, PublishReading published) {
+    return Stream.concat(
+            entry.allBefore().map(it -> it.message().id()), published.accepted.keySet().stream())
+        .flatMap(id -> Stream.ofNullable(entry.now(id)))
+        .map(Standing::traits)
+        .anyMatch(
+            it ->
+                it.outlivesBatch()
+                    && it.cancelledWith() != null
+                    && it.cancelledWith().id().equals(followUp));
+  }
+
   /** Returns whether the follow-up still waits. */
-  private boolean judgeFollowUp(MessageId id, Batch batch) {
+  private boolean judgeFollowUp(MessageId id, PublishReading published) {
+    Batch batch = Objects.requireNonNull(batches.get(id));
     Standing before = entry.before(id);
     Standing now = entry.now(id);
-    boolean isWaiting =
-        now != null && now.traits().counts() == null && now.state() == State.DELAYED;
-    // A timeout precedes the commands of its entry.
-    if (batch.wasCancelled || (batch.isCancelled && (isWaiting || !mayHaveTimedOut(id)))) {
-      judgeCancelled(id, batch, isWaiting);
-
-      return isWaiting;
-    }
     if (now == null) {
       return false; // The ledger checks the cause.
     }
     BatchCounts counts = now.traits().counts();
-    if (before != null && !before.queue().equals(now.queue())) {
+    if (!now.queue().equals(batch.key.queue())) {
       if (counts == null
           || counts.allSucceeded()
-          || !mayHaveTimedOut(id)
-          || entry.wasCancelled(before)
-          || staysCancelled(before.traits().batch())) {
+          || !batch.mayTimeOut
+          || before == null
+          || entry.wasCancelled(before)) {
         misstep.accept(
             Invariant.BATCHES_EXACT,
             "a follow-up has timed out early, with wrong counts or after its cancellation: "
@@ -440,52 +463,20 @@ final class BatchRules {
       }
       return false;
     }
-
-    if (isWaiting
-        ? batch.isComplete() || batch.isReleased
-        : counts == null || !(batch.isReleased || (batch.isComplete() && batch.matches(counts)))) {
+    boolean isWaiting = now.kind() == RowKind.FOLLOW_UP;
+    if (!entry.mayStillRun(now)) {
+      return isWaiting; // It only waits for its removal, and the commands may have had no effect.
+    }
+    boolean isComplete = batch.isComplete() && !coversStandIn(id, published);
+    if (batch.isCancelled) {
+      misstep.accept(
+          Invariant.CANCELLATION_FINAL, "the follow-up of a cancelled batch remains: " + now);
+    } else if (isWaiting
+        ? isComplete || batch.isReleased
+        : counts == null || !(batch.isReleased || (isComplete && batch.matches(counts)))) {
       misstep.accept(
           Invariant.BATCHES_EXACT, "the batch is " + batch + ", but its follow-up is " + now);
     }
     return isWaiting;
-  }
-
-  private void judgeCancelled(MessageId id, Batch batch, boolean isWaiting) {
-    Standing before = entry.before(id);
-    Standing now = entry.now(id);
-    boolean isValid;
-    if (deleted.containsKey(id)) {
-      isValid = now == null;
-    } else if (now == null) {
-      isValid =
-          batch.unfinished.isEmpty()
-              || mayHaveTimedOut(id)
-              || (!batch.wasCancelled && (before == null || entry.mayBeRemovedByAdmin(before)));
-    } else if (batch.unfinished.isEmpty()) {
-      isValid = isWaiting && now.untilMicros() <= entry.nowMicros();
-    } else {
-      isValid = isWaiting && (before == null || now.untilMicros() == before.untilMicros());
-    }
-    if (!isValid) {
-      misstep.accept(
-          Invariant.CANCELLED_BATCH_ENDS,
-          "the cancelled batch is "
-              + batch
-              + ", but its follow-up went from "
-              + before
-              + " to "
-              + now);
-    } else if (isWaiting && batch.unfinished.stream().anyMatch(this::hasStarted)) {
-      misstep.accept(
-          Invariant.CANCELLED_BATCH_ENDS, "a member was leased after the cancellation of " + now);
-    }
-  }
-
-  private boolean hasStarted(MessageId member) {
-    Standing before = entry.before(member);
-    Standing now = entry.now(member);
-    return now != null
-        && now.state() == State.LEASED
-        && (before == null || !before.lease().equals(now.lease()));
   }
 }

@@ -6,6 +6,8 @@ import dev.vez.domain.command.Command;
 import dev.vez.domain.id.LeaseId;
 import dev.vez.domain.id.QueueId;
 import dev.vez.domain.message.LaneRef;
+import dev.vez.domain.message.RowKind;
+import dev.vez.domain.record.DelayedMessageRecord;
 import dev.vez.domain.record.FlowRecord;
 import dev.vez.domain.record.GroupRecord;
 import dev.vez.domain.record.LaneCounts;
@@ -68,9 +70,7 @@ final class EntryReading {
     List<Command> visible = erasures.withoutLeaving(index, watch.commands(index));
     StoreWrite write = erasures.withoutLeaving(whole);
     List<Executed> commands =
-        BatchRules.expand(
-            watch.names().expand(watch.catalogue().read(visible, write.mutations())),
-            write.mutations());
+        BatchRules.expand(watch.catalogue().read(visible, write.mutations()), write.mutations());
     List<CatalogueChange> changes =
         commands.stream().flatMap(each -> each.changes().stream()).toList();
     List<CatalogueChange.SetTenantSettings> tenantSettings = new ArrayList<>();
@@ -87,7 +87,8 @@ final class EntryReading {
     MessageLedger ledger = watch.ledger();
     List<Misstep> missteps =
         new ArrayList<>(
-            ledger.follow(index, write.mutations(), commands, published, logTimeMicros));
+            watch.schedules().follow(index, write.mutations(), commands, published, logTimeMicros));
+    missteps.addAll(ledger.follow(index, write.mutations(), commands, published, logTimeMicros));
     List<LeaseBegun> leases = new ArrayList<>();
     Set<RecordKey.OfFlow> purged = purged(write.mutations(), index, ledger.lanes());
     List<Backlog> backlogs = new ArrayList<>();
@@ -118,8 +119,7 @@ final class EntryReading {
         case Mutation.Put _, Mutation.Remove _ -> {}
       }
     }
-    missteps.addAll(
-        watch.names().follow(index, write.mutations(), commands, published, logTimeMicros));
+
     missteps.addAll(watch.catalogue().check(index, write.mutations()));
     missteps.addAll(erasures.check(whole, store));
     List<KeyStep> keySteps = KeyReading.steps(commands, published.accepted.keySet());
@@ -202,6 +202,9 @@ final class EntryReading {
           flows.add(
               new RecordKey.OfFlow(queue.id(), Objects.requireNonNull(cancellation.tenant())));
         }
+      } else if (mutation instanceof Mutation.Put(DelayedMessageRecord row, _)
+          && row.kind() == RowKind.BLOCKED) {
+        flows.add(new RecordKey.OfFlow(row.queue(), row.tenant()));
       }
     }
     return flows;

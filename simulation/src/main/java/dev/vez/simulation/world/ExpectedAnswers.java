@@ -25,16 +25,15 @@ public final class ExpectedAnswers {
    * @param holders the messages that may have held its key
    * @param mayBeFree whether its key may have been free
    * @param mayBeSkipped whether there was a reason to skip it
+   * @param isLostIfSkipped whether its holder is less sure to run than the message would have been
    */
   public record Publish(
       UniqueKeyClaim own,
       boolean isStored,
       Set<UniqueKeyClaim> holders,
       boolean mayBeFree,
-      boolean mayBeSkipped) {
-    public Kind kind() {
-      return own.kind();
-    }
+      boolean mayBeSkipped,
+      boolean isLostIfSkipped) {
 
     /** Whether the message may skip or replace a holder, if it asks to. */
     public boolean mayResolve(UniqueKeyClaim holder) {
@@ -58,7 +57,7 @@ public final class ExpectedAnswers {
   /** Whether a holder can be replaced by a rival, or cause the rival to be skipped. */
   static boolean mayYield(UniqueKeyClaim holder, UniqueKeyClaim rival) {
     return holder.kind() == rival.kind()
-        && (rival.batch() == null || rival.batch().equals(holder.batch()));
+        && (rival.kind() == Kind.SCHEDULE || holder.type().equals(rival.type()));
   }
 
   /**

@@ -52,6 +52,9 @@ import org.jspecify.annotations.Nullable;
 final class LaneRules {
   private static final int DELIVERIES_KEPT = 50;
 
+  /** How long a lane waits for the lock of a job before it checks again. */
+  private static final long LOCK_MICROS = 60_000_000;
+
   /** The rows that belong to one lane, and its history. */
   private static final class Lane {
     @Nullable LaneRecord record;
@@ -83,6 +86,7 @@ final class LaneRules {
   }
 
   private final BiConsumer<Invariant, String> misstep;
+  private final LedgerEntry entry;
   private final BatchRules batches;
   private final RetryRules retries;
   private final Map<OfLane, Lane> lanes = new LinkedHashMap<>();
@@ -113,7 +117,12 @@ final class LaneRules {
   private long nowIndex;
   private long nowMicros;
 
-  LaneRules(BiConsumer<Invariant, String> misstep, BatchRules batches, RetryRules retries) {
+  LaneRules(
+      BiConsumer<Invariant, String> misstep,
+      LedgerEntry entry,
+      BatchRules batches,
+      RetryRules retries) {
+    this.entry = entry;
     this.misstep = misstep;
     this.batches = batches;
     this.retries = retries;
@@ -151,7 +160,8 @@ final class LaneRules {
             && now.queue().equals(before.queue())
             && now.tenant().equals(before.tenant())
             && switch (before.state()) {
-              case WAITING -> now.state() != State.DELAYED;
+              case WAITING ->
+                  now.state() != State.DELAYED && now.position().equals(before.position());
               case LEASED -> now.lease().equals(before.lease()) || isAtEnd(now);
               case DELAYED -> isAtEnd(now);
             };
@@ -187,7 +197,7 @@ final class LaneRules {
       boolean isAtEnd = isAtEnd(now);
       boolean isValid =
           switch (before.state()) {
-            case WAITING -> isKept;
+            case WAITING -> isKept || entry.mayHaveEscapedPurge(before);
             case LEASED -> isKept || (isAtEnd && (isNacked || now.attempts() > before.attempts()));
             case DELAYED -> isAtEnd || purging.contains(now.queue());
           };
@@ -274,7 +284,7 @@ final class LaneRules {
     long pausedUntil =
         Math.max(
             pauses.getOrDefault(key, lastingPauseMicros(key)),
-            lane.record == null ? 0 : lane.record.pausedUntilMicros());
+            lane.record == null || waitsForLock(lane.record) ? 0 : lane.record.pausedUntilMicros());
     lane.deliveries.add(nowMicros);
     if (pausedUntil > nowMicros
         || (settings.has(Setting.PER_LANE_CONCURRENCY)
@@ -317,6 +327,12 @@ final class LaneRules {
             .noneMatch(earlier -> earlier.id().equals(message.id()));
   }
 
+  /** Unlike other pauses, this one can begin after the deliveries of its entry. */
+  private boolean waitsForLock(LaneRecord lane) {
+    Standing job = lane.pausedBy() == null ? null : entry.now(lane.pausedBy());
+    return job != null && retries.waitsForLock(job);
+  }
+
   private boolean exceeds(List<Long> deliveries, long rateMicros) {
     long burstMicros = Math.max(rateMicros, SharedLimitRecord.MICROS);
     for (int i = 0; i < deliveries.size(); i++) {
@@ -329,7 +345,7 @@ final class LaneRules {
   }
 
   /**
-   * Checks that only an administrator shortens a pause, and only a failure lengthens it.
+   * Checks that only an administrator shortens a pause, and only a failure or a lock lengthens it.
    *
    * @param setMicros end of the pause that an administrator has set in this entry, or null
    */
@@ -343,9 +359,14 @@ final class LaneRules {
                 : setMicros);
 
     for (MessageMetadata message : ended.getOrDefault(key, List.of())) {
-      mostMicros = Math.max(mostMicros, nowMicros + delayMillisMax(message, commands) * 1_000);
+      mostMicros =
+          Math.max(mostMicros, nowMicros + delayMillisMax(key.queue(), message, commands) * 1_000);
     }
     LaneRecord record = lane(key).record;
+    if (record != null && waitsForLock(record)) {
+      mostMicros = Math.max(mostMicros, nowMicros + LOCK_MICROS);
+      interrupted.add(new RecordKey.OfFlow(key.queue(), key.tenant()));
+    }
     long untilMicros = Math.max(nowMicros, record == null ? 0 : record.pausedUntilMicros());
     if (untilMicros < leastMicros || untilMicros > mostMicros) {
       misstep.accept(
@@ -367,8 +388,8 @@ final class LaneRules {
   }
 
   /** Returns the longest wait that the end of a message's lease may have caused. */
-  private static long delayMillisMax(MessageMetadata message, List<Executed> commands) {
-    long millis = FailurePlan.backoffMillisMax(message.nextAttempt());
+  private long delayMillisMax(QueueId queue, MessageMetadata message, List<Executed> commands) {
+    long millis = entry.backoffMillis(queue, message.nextAttempt()).getMax();
     for (Executed each : commands) {
       if (each.command() instanceof NackMessage nack && nack.message().equals(message.id())) {
         long chosen =
@@ -380,7 +401,7 @@ final class LaneRules {
               case NackVerdict.Pause pause -> pause.delayMillis();
               case NackVerdict.Backoff _, NackVerdict.DeadLetter _ -> 0;
             };
-        millis = Math.max(millis, chosen);
+        millis = Math.max(millis, Math.max(chosen, nack.backoffMillis()));
         millis = Math.max(millis, nack.isAbandoned() ? FailurePlan.ABANDONED_MILLIS_MIN : 0);
       } else if (each.command() instanceof FailLeases fail
           && fail.lostWorker() != null
@@ -423,7 +444,7 @@ final class LaneRules {
     for (MessageMetadata earlier : before.pending()) {
       if (earlier.traits().uniqueKey().equals(message.publication().uniqueKey())
           && !earlier.traits().hasExpired(nowMicros)
-          && !batches.isCancelled(earlier.traits().batch())
+          && !batches.mayBeCancelled(earlier.traits().cancelledWith())
           && Stream.concat(lane(key).pending(), begun.stream().map(LeaseRecord::message))
               .anyMatch(
                   each -> each.id().equals(message.id()) && !each.lane().equals(earlier.lane()))) {

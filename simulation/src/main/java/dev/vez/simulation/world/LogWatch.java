@@ -20,7 +20,7 @@ final class LogWatch {
   private final TreeMap<Long, List<Command>> commands = new TreeMap<>();
 
   private MessageLedger ledger = new MessageLedger(new RecordImage());
-  private UniqueKeyLedger names = new UniqueKeyLedger(new RecordImage(), ledger);
+  private ScheduleLedger schedules = new ScheduleLedger(new RecordImage());
   private CatalogueReading catalogue = new CatalogueReading(new RecordImage());
 
   private final ErasureRules erasures = new ErasureRules();
@@ -31,7 +31,7 @@ final class LogWatch {
     reportedIndex = index;
     commands.clear();
     ledger = new MessageLedger(image);
-    names = new UniqueKeyLedger(image, ledger);
+    schedules = new ScheduleLedger(image);
     catalogue = new CatalogueReading(image);
   }
 
@@ -78,8 +78,8 @@ final class LogWatch {
     return erasures;
   }
 
-  /** Returns the schedules and outcomes after the last reported entry. */
-  UniqueKeyLedger names() {
-    return names;
+  /** Returns the schedules after the last reported entry. */
+  ScheduleLedger schedules() {
+    return schedules;
   }
 }

@@ -24,6 +24,7 @@ import dev.vez.domain.message.MessageMetadata;
 import dev.vez.domain.message.MessageTraits;
 import dev.vez.domain.message.NewMessage;
 import dev.vez.domain.message.Publication;
+import dev.vez.domain.message.RowKind;
 import dev.vez.domain.record.CatalogueRecord;
 import dev.vez.domain.record.DelayedMessageRecord;
 import dev.vez.domain.record.GroupRecord;
@@ -41,7 +42,6 @@ import dev.vez.ports.delivery.MessageContent;
 import dev.vez.ports.storage.RecordImage;
 import dev.vez.simulation.audit.Event.KeyStep;
 import dev.vez.simulation.audit.Event.Misstep;
-import dev.vez.simulation.audit.FailurePlan;
 import dev.vez.simulation.audit.Invariant;
 import dev.vez.simulation.audit.RunFacts;
 import dev.vez.simulation.world.CatalogueReading.Executed;
@@ -50,12 +50,16 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.LongSummaryStatistics;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -83,7 +87,7 @@ final class MessageLedger {
    * @param message its metadata
    * @param lease the current lease, if any
    * @param untilMicros deadline of the lease, or end of the delay
-   * @param isDeadLetter whether the message moves to the dead-letter queue after its delay
+   * @param kind what its delayed row is; {@link RowKind#MESSAGE} without one
    * @param leaseState state of the lease, null without one
    * @param fate whether the message was replaced or cancelled during its lease
    * @param stopMicros when the lease of a stopped job ends at the latest
@@ -97,10 +101,15 @@ final class MessageLedger {
       int attempts,
       LeaseId lease,
       long untilMicros,
-      boolean isDeadLetter,
+      RowKind kind,
       LeaseRecord.@Nullable State leaseState,
       LeaseRecord.Fate fate,
       long stopMicros) {
+
+    /** Whether the message moves to the dead-letter queue after its delay. */
+    boolean isDeadLetter() {
+      return kind == RowKind.DEAD_LETTER;
+    }
 
     boolean isLast() {
       return fate != LeaseRecord.Fate.KEPT;
@@ -126,9 +135,12 @@ final class MessageLedger {
 
     /** Returns its key in its queue, or null if it has none, or a newer message may have it. */
     @Nullable QueueKey key() {
-      return isLast() || traits().uniqueKey().isEmpty()
-          ? null
-          : new QueueKey(queue, traits().uniqueKey());
+      return isLast() || traits().uniqueKey().isEmpty() ? null : anyKey();
+    }
+
+    /** Returns its key in its queue, even if that is empty, or a newer message has it. */
+    QueueKey anyKey() {
+      return new QueueKey(queue, traits().uniqueKey());
     }
   }
 
@@ -147,6 +159,10 @@ final class MessageLedger {
 
   private final Map<RecordKey, MessageId> rows = new HashMap<>();
   private final Map<MessageId, Map<RecordKey, Standing>> standings = new HashMap<>();
+
+  /** The messages that have had each key. Those that no longer have it are removed lazily. */
+  private final Map<QueueKey, Set<MessageId>> keyed = new HashMap<>();
+
   private final Map<QueueId, QueueRecord> queues = new HashMap<>();
 
   /** The names of all queues that have ever existed. */
@@ -176,7 +192,9 @@ final class MessageLedger {
   private final BatchRules batches = new BatchRules(this::misstep, entry, answers);
   private final RetryRules retries = new RetryRules(this::misstep, entry);
   private final SetbackRules setbacks = new SetbackRules(this::misstep, entry);
-  private final LaneRules lanes = new LaneRules(this::misstep, batches, retries);
+  private final LaneRules lanes = new LaneRules(this::misstep, entry, batches, retries);
+  private final KeyLockRules locks = new KeyLockRules(this::misstep, entry, retries);
+  private final OutcomeRules outcomes = new OutcomeRules(this::misstep, entry);
   private final ConflictRules conflicts =
       new ConflictRules(this::misstep, entry, batches, stops, answers);
 
@@ -207,11 +225,13 @@ final class MessageLedger {
   /** Starts from the contents of a store. */
   MessageLedger(RecordImage image) {
     image.all().forEach(this::put);
-    batches.restore(image, standings.values().stream().flatMap(each -> each.values().stream()));
+    steps.clear();
+    batches.restore(image);
+    retries.restore(image);
+    outcomes.restore(image);
     lanes.restore(image);
     conflicts.restore(image);
     redrives.values().forEach(redrive -> moved.put(redrive.id(), redrive.changed()));
-    steps.clear();
     told.clear();
     earlierQueues.clear();
     purges.before.putAll(purges.now);
@@ -258,30 +278,36 @@ final class MessageLedger {
       }
     }
     stops.read(index, nowMicros, commands, published);
-    retries.read(
-        steps.values().stream()
-            .filter(step -> step.now.isEmpty())
-            .flatMap(step -> Stream.ofNullable(step.before)));
-    lanes.follow(index, nowMicros, mutations, commands, published);
     batches.read(commands, published);
     noteRegaining();
+    conflicts.judge(commands, published);
+    retries.read(
+        steps.values().stream()
+            .filter(this::mayPauseBriefly)
+            .flatMap(step -> Stream.ofNullable(step.before)),
+        published);
+    retries.judgePauses(mutations);
+    lanes.follow(index, nowMicros, mutations, commands, published);
+    outcomes.follow(mutations);
     if (!steps.isEmpty()) {
       judge();
     }
     judgeKeys();
+    judgeLocks();
     judgeAccepted();
     judgePauses();
-    conflicts.judge(commands, published, mutations);
     batches.judge(commands, published);
-
     purges.follow();
+    conflicts.endEntry(mutations);
     retries.endEntry();
     stops.judgeEntry(
         this::leased, () -> standings.values().stream().flatMap(each -> each.values().stream()));
     for (Sweep redrive : told.values()) {
       if (stops.hasBegunCancellation()
           || (!deleted.isEmpty() && moved.getOrDefault(redrive.id(), 0L) < redrive.changed())
-          || regaining.keySet().stream().anyMatch(published::hasUsed)) {
+          || regaining.values().stream()
+              .flatMap(List::stream)
+              .anyMatch(this::mayHaveEndedAfterRedrive)) {
         // This entry may have cancelled or replaced moved messages, or deleted their new queue.
         moved.put(redrive.id(), redrive.changed());
       }
@@ -318,9 +344,9 @@ final class MessageLedger {
     return List.copyOf(sharedDeadLetters);
   }
 
-  /** Whether the last entry may have returned this key to a dead letter, in any queue. */
-  boolean mayHaveRegained(String uniqueKey) {
-    return regaining.containsKey(uniqueKey);
+  /** Whether any outcome is kept. */
+  boolean hasOutcomes() {
+    return outcomes.hasOutcomes();
   }
 
   ExpectedAnswers answers() {
@@ -387,11 +413,12 @@ final class MessageLedger {
                   leased.message().attempts(),
                   leased.id(),
                   leased.deadlineMicros(),
-                  false,
+                  RowKind.MESSAGE,
                   leased.state(),
                   leased.fate(),
                   leased.stopMicros()));
-      case DelayedMessageRecord row when UniqueKeyLedger.isFollowed(row) -> {}
+      case DelayedMessageRecord row
+          when row.kind() == RowKind.SCHEDULE || row.kind() == RowKind.RESULT -> {}
       case DelayedMessageRecord delayed ->
           position(
               delayed.key(),
@@ -401,11 +428,11 @@ final class MessageLedger {
                   delayed.tenant(),
                   delayed.position(),
                   delayed.message(),
-                  State.DELAYED,
+                  delayed.kind() == RowKind.BLOCKED ? State.WAITING : State.DELAYED,
                   delayed.message().attempts(),
                   LeaseId.NONE,
                   delayed.dueMicros(),
-                  delayed.isDeadLetter(),
+                  delayed.kind(),
                   null,
                   LeaseRecord.Fate.KEPT,
                   LeaseRecord.NOT_STOPPED));
@@ -451,7 +478,7 @@ final class MessageLedger {
             message.attempts(),
             LeaseId.NONE,
             0,
-            false,
+            RowKind.MESSAGE,
             null,
             LeaseRecord.Fate.KEPT,
             LeaseRecord.NOT_STOPPED));
@@ -470,6 +497,9 @@ final class MessageLedger {
     step.now.put(key, standing);
     rows.put(key, message);
     standings.put(message, step.now);
+    if (!standing.traits().uniqueKey().isEmpty()) {
+      keyed.computeIfAbsent(standing.anyKey(), _ -> new LinkedHashSet<>()).add(message);
+    }
   }
 
   private void remove(RecordKey key) {
@@ -516,12 +546,35 @@ final class MessageLedger {
     return step;
   }
 
+  /** Whether a running job may have failed in this entry, and then ended its own retry pause. */
+  private boolean mayPauseBriefly(Step step) {
+    Standing before = step.before;
+    if (before == null || before.state() != State.LEASED) {
+      return false;
+    }
+    return step.now.isEmpty()
+        ? entry.mayHaveDropped(before) || isAckedLate(before.message().id())
+        : published.isTriggered(before);
+  }
+
+  private boolean isAckedLate(MessageId message) {
+    return commands.stream()
+        .map(Executed::command)
+        .anyMatch(
+            each ->
+                (each instanceof AckReturnedMessage ack && ack.message().equals(message))
+                    || (each instanceof AckAndPublish chain
+                        && chain.returned() != null
+                        && chain.message().id().equals(message)));
+  }
+
   private void judge() {
     Set<LeaseId> counted = new HashSet<>();
     Set<LeaseId> released = new HashSet<>();
     List<DetachConsumer> detached = new ArrayList<>();
     Set<MessageId> acked = new HashSet<>();
     Set<MessageId> ackedLate = new HashSet<>();
+    Set<MessageId> chained = new HashSet<>();
     Map<MessageId, List<NackMessage>> nacked = new HashMap<>();
     for (Executed executed : commands) {
       Command command = executed.command();
@@ -536,7 +589,8 @@ final class MessageLedger {
       } else if (command instanceof ReleaseLeases release) {
         release.messages().forEach(each -> released.add(each.lease()));
       } else if (command instanceof AckAndPublish ack) {
-        released.add(ack.message().lease()); // It ends a cancelled job without success.
+        released.add(ack.message().lease()); // It ends a cancelled job without publishing.
+        chained.add(ack.message().id());
         if (BatchRules.maySkipAll(ack)) {
           acked.add(ack.message().id());
         }
@@ -550,6 +604,18 @@ final class MessageLedger {
           Standing after = step.now.values().stream().findFirst().orElse(null);
           noteShared(step.before, after);
           stops.noteStep(step.before, after);
+          Standing before = step.before;
+          if (before != null
+              && before.traits().tracking() != null
+              && !deleted.contains(before.queue())
+              && (after == null || after.traits().tracking() == null)) {
+            outcomes.judgeEnd(
+                before,
+                after,
+                acked.contains(message) || ackedLate.contains(message) || chained.contains(message),
+                before.fate() == LeaseRecord.Fate.REPLACED
+                    || published.keys.containsKey(before.key()));
+          }
           if (after != null || !acked.contains(message) || nacked.containsKey(message)) {
             lanes.noteStep(step.before, after);
           }
@@ -673,39 +739,56 @@ final class MessageLedger {
         && (before.isLast()
             || stops.mayDrop(before)
             || before.traits().hasExpired(nowMicros)
-            || batches.isCancelled(before.traits().batch())
+            || batches.mayBeCancelled(before.traits().cancelledWith())
             || batches.isCancelledFollowUp(before.message().id())
-            || mayHaveLostRegainedKey(before)
-            || ((before.message().isRetry() || before.state() == State.LEASED)
-                && published.mayCancelRun(before.key()))
+            || mayHaveEndedAfterRedrive(before)
             || published.keys.containsKey(before.key()));
   }
 
-  private boolean mayHaveLostRegainedKey(Standing letter) {
-    MessageTraits.ReleasedKey key = letter.traits().released();
-    return key != null
-        && published.hasUsed(key.uniqueKey())
-        && entry.mayRegain(key.uniqueKey()).contains(letter);
+  private boolean mayHaveEndedAfterRedrive(Standing letter) {
+    MessageTraits.Released had = letter.traits().released();
+    return had != null
+        && (published.hasUsed(had.uniqueKey()) || published.cancelsId(letter.message()))
+        && entry.mayRegain(had.uniqueKey()).contains(letter);
   }
 
-  /** Checks that no other message has kept a key that was published again or cancelled. */
+  /** Returns the messages that have a key, before or after the entry. */
+  private Stream<Standing> withKey(QueueKey key, Function<MessageId, @Nullable Standing> state) {
+    Set<MessageId> messages = keyed.getOrDefault(key, new HashSet<>());
+    messages.removeIf(it -> !standings.containsKey(it) && !steps.containsKey(it));
+    return List.copyOf(messages).stream()
+        .flatMap(it -> Stream.ofNullable(state.apply(it)))
+        .filter(it -> it.anyKey().equals(key));
+  }
+
+  /** Checks that no message remains that was replaced or cancelled. */
   private void judgeKeys() {
-    if (published.keys.isEmpty()) {
-      return;
-    }
-    standings.forEach(
-        (message, places) -> {
-          for (Standing standing : places.values()) {
-            if (published.keys.containsKey(standing.key())
-                && !message.equals(published.keys.get(standing.key()))
-                && !(batches.isCancelledFollowUp(message)
-                    && published.keys.get(standing.key()) == null)) {
-              misstep(
-                  Invariant.KEY_OF_NEWEST,
-                  "a message was replaced or cancelled, but remains: " + standing);
-            }
-          }
-        });
+    published.keys.forEach(
+        (key, newest) ->
+            withKey(key, entry::now)
+                .filter(
+                    it ->
+                        !it.isLast() && entry.mayStillRun(it) && !it.message().id().equals(newest))
+                .forEach(
+                    it ->
+                        misstep(
+                            Invariant.KEY_OF_NEWEST,
+                            "a message was replaced or cancelled, but remains: " + it)));
+    published
+        .cancelledIds()
+        .flatMap(id -> Stream.ofNullable(entry.now(id)))
+        .filter(it -> published.cancels(it) && it.fate() != LeaseRecord.Fate.CANCELLED)
+        .forEach(it -> misstep(Invariant.CANCELLATION_FINAL, "a cancelled job remains: " + it));
+  }
+
+  /** Checks the keys of the messages that the entry has changed. */
+  private void judgeLocks() {
+    steps.values().stream()
+        .flatMap(step -> Stream.concat(Stream.ofNullable(step.before), step.now.values().stream()))
+        .filter(it -> !it.traits().uniqueKey().isEmpty())
+        .map(Standing::anyKey)
+        .distinct()
+        .forEach(key -> locks.judge(withKey(key, entry::now).toList()));
   }
 
   /** Checks that all messages that were accepted are in their queues. */
@@ -714,7 +797,7 @@ final class MessageLedger {
       if (!standings.containsKey(message.id())) {
         left.add(new KeyStep.Left(message.id(), false));
         if (!published.isOver(message)
-            && !batches.isCancelled(message.publication().batch())
+            && !batches.mayBeCancelled(message.publication().batch())
             && deleted.isEmpty()
             && !stops.hasBegunCancellation(message.tenant())) {
           misstep(
@@ -764,10 +847,13 @@ final class MessageLedger {
 
   private void judgeGone(MessageId message, @Nullable Standing before) {
     if (before != null && deleted.isEmpty() && !purges.mayRemove(before)) {
-      misstep(
-          Invariant.NO_ACCEPTED_MESSAGE_LOST,
-          "message " + message + " was removed without an ack: " + before);
+      misstep(lossInvariant(), "message " + message + " was removed without an ack: " + before);
     }
+  }
+
+  /** Returns what is violated if the entry ends a job without a reason. */
+  private Invariant lossInvariant() {
+    return published.hasIds() ? Invariant.ID_NAMES_ONE_JOB : Invariant.NO_ACCEPTED_MESSAGE_LOST;
   }
 
   /**
@@ -804,6 +890,7 @@ final class MessageLedger {
     if (isNewlyLeased && now.traits().hasExpired(nowMicros)) {
       misstep(Invariant.EXPIRED_NOT_DELIVERED, "an expired message was leased: " + now);
     }
+    judgeMember(before, now, isNewlyLeased);
     if (before == null) {
       judgeNew(now);
       return;
@@ -813,8 +900,9 @@ final class MessageLedger {
     } else if (now.isLast()
         && !before.isLast()
         && !published.keys.containsKey(before.key())
-        && !stops.mayDrop(before)) {
-      misstep(Invariant.NO_ACCEPTED_MESSAGE_LOST, before, now);
+        && !stops.mayDrop(before)
+        && !batches.mayBeCancelled(before.traits().cancelledWith())) {
+      misstep(lossInvariant(), before, now);
     }
     if (before.queue().equals(now.queue())) {
       judgeStay(before, now, nacks);
@@ -824,6 +912,23 @@ final class MessageLedger {
     } else {
       judgeRedriven(before, now);
       conflicts.judgeRedriven(before, now);
+    }
+  }
+
+  /** Checks that no member of a cancelled batch starts, is retried or becomes a dead letter. */
+  private void judgeMember(@Nullable Standing before, Standing now, boolean isNewlyLeased) {
+    boolean hasContinued =
+        before != null
+            && batches.wasCancelled(before.traits().cancelledWith())
+            && (!before.lease().equals(now.lease()) || !before.queue().equals(now.queue()));
+    if (hasContinued || (isNewlyLeased && batches.mayBeCancelled(now.traits().cancelledWith()))) {
+      misstep(Invariant.CANCELLATION_FINAL, "a member of a cancelled batch continues: " + now);
+    }
+    if (now.traits().batch() != null
+        && now.traits().outlivesBatch()
+        && (before == null || !before.traits().outlivesBatch())
+        && !conflicts.mayStandIn(now.message().id())) {
+      misstep(Invariant.CANCELLATION_FINAL, "a member has escaped from its batch: " + now);
     }
   }
 
@@ -854,7 +959,8 @@ final class MessageLedger {
         options.ttlMillis() == 0
             ? 0
             : dueMicros + TimeUnit.MILLISECONDS.toMicros(options.ttlMillis());
-    if (now.traits().expiresMicros() != expiresMicros) {
+    if (now.traits().expiresMicros() != expiresMicros
+        && !entry.mayHaveSkippedFor(now.message().id())) {
       misstep(
           Invariant.EXPIRED_NOT_DELIVERED,
           "a new message should expire at " + expiresMicros + " us, but has the state " + now);
@@ -879,7 +985,9 @@ final class MessageLedger {
   private long firstMicros(Standing now) {
     Standing earlier = null;
     for (Step step : steps.values()) {
-      if (step.before != null && Objects.equals(step.before.key(), now.key())) {
+      if (step.before != null
+          && Objects.equals(step.before.key(), now.key())
+          && !step.before.traits().hasExpired(nowMicros)) {
         earlier = step.before;
       }
     }
@@ -887,27 +995,29 @@ final class MessageLedger {
       return nowMicros;
     }
     long ofEarlier = earlier.traits().sinceMicros();
-    boolean isUpdate = !earlier.message().isRetry() && !earlier.traits().hasExpired(nowMicros);
-    MessageId message = earlier.message().id();
+    boolean isUpdate = !earlier.message().isRetry();
+
     // Depends on what the entry has done first.
     boolean isOpen =
         earlier.state() == State.LEASED
-            || published.cancelled.contains(now.key())
             || purges.mayRemove(earlier)
             || stops.mayDrop(earlier)
-            || commands.stream()
-                .anyMatch(
-                    each ->
-                        each.command() instanceof AckReturnedMessage ack
-                            && ack.message().equals(message));
+            || isAckedLate(earlier.message().id());
     return isUpdate && !(isOpen && now.traits().sinceMicros() == nowMicros) ? ofEarlier : nowMicros;
   }
 
   private void judgeStay(Standing before, Standing now, List<NackMessage> nacks) {
-    if (batches.isWaiting(before)) {
+    if (before.kind() == RowKind.FOLLOW_UP) {
       return; // BatchRules checks its release.
     }
-    if (!now.isDeadLetter() && !now.traits().equals(before.traits())) {
+    MessageTraits traits = now.traits();
+    MessageTraits expected =
+        entry.mayHaveSkippedFor(now.message().id())
+            ? before
+                .traits()
+                .withGuarantees(traits.expiresMicros(), traits.keepMillis(), traits.cancelledWith())
+            : before.traits();
+    if (!now.isDeadLetter() && !traits.equals(expected)) {
       misstep(Invariant.MESSAGE_UNCHANGED, before, now);
     }
     boolean hasFailed = now.attempts() == before.attempts() + 1;
@@ -917,7 +1027,7 @@ final class MessageLedger {
     }
     if (before.state() == State.DELAYED
         && now.state() != State.DELAYED
-        && !retries.mayRetry(before)
+        && !retries.mayEndDelay(before)
         && nowMicros < before.untilMicros()) {
       misstep(Invariant.DELAY_KEPT, before, now);
     }
@@ -1000,13 +1110,13 @@ final class MessageLedger {
 
   /** Checks a message that has failed and remains in its queue. */
   private void judgeRetry(Standing before, Standing now, List<NackMessage> nacks) {
-    NackVerdict verdict =
+    NackMessage first =
         nacks.stream()
             .filter(
                 nack -> nack.lease().equals(LeaseId.NONE) || nack.lease().equals(before.lease()))
             .findFirst()
-            .map(NackMessage::verdict)
-            .orElse(new NackVerdict.Backoff());
+            .orElse(null);
+    NackVerdict verdict = first == null ? new NackVerdict.Backoff() : first.verdict();
     // If the lease may have expired in this entry, the nack may have come too late. Only a pause
     // certainly has not: without keep_order, it alone leaves the message at its position.
     boolean mayBeLate =
@@ -1027,8 +1137,7 @@ final class MessageLedger {
         }
       }
       case NackVerdict.Retry(long delayMillis, _) -> judgeRetry(before, now, delayMillis);
-      case NackVerdict.Backoff() ->
-          judgeRetry(before, now, FailurePlan.NO_SCRIPT.delayMillisMin(now.attempts()));
+      case NackVerdict.Backoff() -> judgeBackoff(before, now, first);
       case NackVerdict.Snooze _, NackVerdict.Decline _ ->
           misstep(Invariant.ATTEMPTS_ONLY_GROW, before, now);
       case NackVerdict.Pause(long delayMillis, var limit, boolean isFromWorker, _) -> {
@@ -1044,6 +1153,21 @@ final class MessageLedger {
     }
   }
 
+  /** The backoff is that of the nack, or else of the queue, and is up to a quarter shorter. */
+  private void judgeBackoff(Standing before, Standing now, @Nullable NackMessage nack) {
+    LongSummaryStatistics millis =
+        nack == null || nack.backoffMillis() < 0
+            ? entry.backoffMillis(now.queue(), now.attempts())
+            : LongStream.of(nack.backoffMillis()).summaryStatistics();
+    judgeRetry(before, now, millis.getMin() * 3 / 4);
+    if (nack != null
+        && !nack.isAbandoned()
+        && now.state() == State.DELAYED
+        && now.untilMicros() > nowMicros + TimeUnit.MILLISECONDS.toMicros(millis.getMax())) {
+      misstep(Invariant.DELAY_KEPT, before, now);
+    }
+  }
+
   private void judgeRetry(Standing before, Standing now, long delayMillisMin) {
     if (hasTooManyAttempts(now) && hasDeadLetterQueue(before.queue())) {
       misstep(Invariant.DEAD_LETTERS_MOVE, before, now);
@@ -1054,7 +1178,7 @@ final class MessageLedger {
         isHeldInOrder(before, now)
             ? !isLeasedDespitePause(now)
             : now.state() == State.DELAYED && now.untilMicros() >= dueMicros;
-    if (delayMillisMin > 0 && !isWaiting) {
+    if (delayMillisMin > 0 && !isWaiting && !published.isTriggered(before)) {
       misstep(Invariant.DELAY_KEPT, before, now);
     }
   }
@@ -1143,7 +1267,7 @@ final class MessageLedger {
         before.state() == State.DELAYED
             && before.isDeadLetter()
             && now.attempts() == before.attempts();
-    if (!isFailure && !isLate && !batches.isWaiting(before)) {
+    if (!isFailure && !isLate && before.kind() != RowKind.FOLLOW_UP) {
       misstep(
           before.state() == State.LEASED
               ? Invariant.ATTEMPTS_ONLY_GROW
@@ -1203,6 +1327,11 @@ final class MessageLedger {
     }
 
     @Override
+    public Stream<Standing> allBefore(QueueKey key) {
+      return withKey(key, this::before);
+    }
+
+    @Override
     public @Nullable Standing before(MessageId message) {
       Step step = steps.get(message);
       return step == null ? now(message) : step.before;
@@ -1223,6 +1352,58 @@ final class MessageLedger {
           || (purge != null
               && purge.isCancelling(before.tenant())
               && purge.isAfter(before.position()));
+    }
+
+    @Override
+    public boolean isTenantCancelled(Standing message) {
+      return stops.isTenantCancelled(message);
+    }
+
+    @Override
+    public boolean mayStillRun(Standing now) {
+      return !batches.mayBeCancelled(now.traits().cancelledWith())
+          && (now.state() == State.LEASED
+              || !(now.traits().hasExpired(nowMicros) || stops.isTenantCancelled(now)));
+    }
+
+    @Override
+    public boolean isBeingPurged(Standing now) {
+      Sweep earlier = purges.before.get(now.queue());
+      Sweep purge = purges.now.get(now.queue());
+      return purge != null
+          && earlier != null
+          && purge.id().equals(earlier.id())
+          && purge.isRunning()
+          && purges.concerns(purge, now);
+    }
+
+    @Override
+    public boolean mayHaveEscapedPurge(Standing before) {
+      Sweep purge = purges.now.get(before.queue());
+      return purge != null
+          && purge.isRunning()
+          && purges.concerns(purge, before)
+          && mayHaveSkippedFor(before.message().id());
+    }
+
+    @Override
+    public boolean mayHaveSkippedFor(MessageId holder) {
+      return conflicts.mayHaveSkippedFor(holder);
+    }
+
+    @Override
+    public LongSummaryStatistics backoffMillis(QueueId queue, int attempts) {
+      QueueId owner =
+          queues.values().stream()
+              .filter(it -> it.deadLetters().equals(queue))
+              .map(QueueRecord::id)
+              .findAny()
+              .orElse(queue);
+      return settingsOf(queue)
+          .flatMap(it -> it.has(Setting.RETRY_DELAYS) ? Stream.of(it) : settingsOf(owner))
+          .map(it -> it.durations(Setting.RETRY_DELAYS))
+          .mapToLong(delays -> delays.get(Math.min(attempts, delays.size()) - 1))
+          .summaryStatistics();
     }
 
     @Override
@@ -1298,8 +1479,7 @@ final class MessageLedger {
           toRemove.put(purge.id(), messagesOf(each.getKey(), purge));
         }
         Set<MessageId> left = toRemove.getOrDefault(purge.id(), new HashSet<>());
-        left.removeIf(
-            message -> hasLeft(message, each.getKey()) || batches.isCancelledFollowUp(message));
+        left.removeIf(message -> hasLeft(message, each.getKey()) || hasEscaped(message, purge));
         if (!purge.isRunning() && toRemove.remove(purge.id()) != null && !left.isEmpty()) {
           misstep(Invariant.PURGE_EXACT, "a purge has left " + left.size() + " messages: " + purge);
         }
@@ -1318,6 +1498,14 @@ final class MessageLedger {
             }
           });
       return found;
+    }
+
+    /** Whether a message has taken over a request that is newer than the purge. */
+    private boolean hasEscaped(MessageId message, Sweep purge) {
+      Standing holder = entry.now(message);
+      return entry.mayHaveSkippedFor(message)
+          && holder != null
+          && !purge.isAfter(holder.position());
     }
 
     /** Whether a message was removed, leased or moved to another queue. */

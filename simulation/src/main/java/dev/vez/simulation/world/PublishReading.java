@@ -7,25 +7,32 @@ import dev.vez.domain.command.RunSchedules;
 import dev.vez.domain.id.MessageId;
 import dev.vez.domain.id.QueueId;
 import dev.vez.domain.message.Bytes;
+import dev.vez.domain.message.JobRef;
+import dev.vez.domain.message.MessageMetadata;
+import dev.vez.domain.message.MessageTraits;
 import dev.vez.domain.message.NewMessage;
 import dev.vez.domain.message.Publication;
+import dev.vez.domain.message.Tracking;
+import dev.vez.domain.record.JobDetails;
 import dev.vez.domain.record.LaneMessageRecord;
 import dev.vez.domain.record.LeaseRecord;
 import dev.vez.domain.record.MessageRecord;
 import dev.vez.domain.record.Mutation;
 import dev.vez.domain.record.PayloadRecord;
-import dev.vez.domain.record.UniqueKeyState;
 import dev.vez.simulation.world.CatalogueReading.Executed;
+import dev.vez.simulation.world.MessageLedger.Standing;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Extracts from an entry which messages it has accepted, and which keys it has cancelled. */
+/** Extracts from an entry which messages it has accepted, and which jobs it has cancelled. */
 final class PublishReading {
 
   /** A key of messages in a queue. */
@@ -46,9 +53,14 @@ final class PublishReading {
   /** The keys that the proposed runs of schedules must get. */
   final Map<MessageId, String> runKeys = new HashMap<>();
 
+  /** The cancellations that name a job by its ID. */
+  private final List<CancelMessages> byId = new ArrayList<>();
+
+  /** The keys of runs that a cancellation may have covered. */
+  private final Set<QueueKey> doubtfulRuns = new HashSet<>();
+
   private final Set<QueueKey> runNow = new HashSet<>();
   private final Set<Bytes> payloads = new HashSet<>();
-  private final Set<QueueKey> published = new HashSet<>();
 
   PublishReading(long index, List<Executed> commands, List<Mutation> mutations) {
     Set<MessageId> placed = new HashSet<>();
@@ -75,38 +87,98 @@ final class PublishReading {
             if (!message.publication().uniqueKey().isEmpty()) {
               keys.put(
                   new QueueKey(publish.queue(), message.publication().uniqueKey()), message.id());
-              published.add(new QueueKey(publish.queue(), message.publication().uniqueKey()));
             }
           }
         }
       } else if (each.command() instanceof ChangeSchedule(var queue, var key, var action)
           && action == ChangeSchedule.Action.RUN_NOW) {
-        runNow.add(new QueueKey(queue, key));
+        runNow.add(new QueueKey(queue, JobDetails.Schedule.runKeyOf(key)));
       } else if (each.command() instanceof RunSchedules runs) {
         for (RunSchedules.Answer answer : runs.answers()) {
           NewMessage run = answer.run();
           if (run != null && placed.contains(run.id())) {
             accepted.put(run.id(), run);
-            runKeys.put(run.id(), UniqueKeyState.Schedule.runKeyOf(answer.uniqueKey()));
+            runKeys.put(run.id(), JobDetails.Schedule.runKeyOf(answer.uniqueKey()));
           }
         }
-      } else if (each.command() instanceof CancelMessages(var queue, var cancelledKeys)) {
-        for (String key : cancelledKeys) {
-          keys.put(new QueueKey(queue, key), null);
-          cancelled.add(new QueueKey(queue, key));
+      } else if (each.command() instanceof CancelMessages cancel) {
+        for (JobRef job : cancel.jobs()) {
+          if (job.id() != null) {
+            byId.add(new CancelMessages(cancel.queue(), List.of(job)));
+          } else {
+            cancel(new QueueKey(cancel.queue(), job.uniqueKey()));
+          }
         }
       }
     }
   }
 
+  private void cancel(QueueKey key) {
+    keys.put(key, null);
+    cancelled.add(key);
+  }
+
+  /** Notes that the cancellation of a schedule has covered its run, certainly or perhaps. */
+  void cancelRun(QueueKey run, boolean isCertain) {
+    if (isCertain) {
+      cancel(run);
+    } else {
+      doubtfulRuns.add(run);
+    }
+  }
+
+  /** Whether a call finds a job by its ID. A call with a tenant only finds that tenant's jobs. */
+  static boolean names(JobRef ref, MessageMetadata job) {
+    MessageTraits.Released letter = job.traits().released();
+    Tracking tracking = letter == null ? job.traits().tracking() : letter.tracking();
+    return tracking != null
+        && job.id().equals(ref.id())
+        && (ref.owner().isEmpty() || ref.owner().equals(tracking.owner()));
+  }
+
+  /** Whether the entry has a cancellation by ID. */
+  boolean hasIds() {
+    return !byId.isEmpty();
+  }
+
+  /** Returns the IDs that its cancellations name. */
+  Stream<MessageId> cancelledIds() {
+    return byId.stream().map(it -> Objects.requireNonNull(it.jobs().getFirst().id()));
+  }
+
+  /** Whether the entry has cancelled the ID of a job, in any queue. */
+  boolean cancelsId(MessageMetadata job) {
+    return byId.stream().anyMatch(it -> names(it.jobs().getFirst(), job));
+  }
+
+  /** Whether the entry has cancelled a job in its present queue, by its ID or by its key. */
+  boolean cancels(Standing job) {
+    return cancelled.contains(job.anyKey())
+        || byId.stream()
+            .anyMatch(
+                it ->
+                    it.queue().equals(job.queue())
+                        && job.traits().tracking() != null
+                        && names(it.jobs().getFirst(), job.message()));
+  }
+
+  /** Like {@link #cancels}, but also true if that is uncertain. */
+  boolean mayCancel(Standing job) {
+    return cancels(job) || doubtfulRuns.contains(job.anyKey());
+  }
+
   /** Whether the entry has replaced or cancelled a message that it has accepted. */
   boolean isOver(NewMessage message) {
-    return !message.publication().uniqueKey().isEmpty() && !keys.containsValue(message.id());
+    String runKey = runKeys.get(message.id());
+    return runKey == null
+        ? !message.publication().uniqueKey().isEmpty() && !keys.containsValue(message.id())
+        : hasUsed(runKey);
   }
 
   /** Whether the entry has published or cancelled this key in any queue. */
   boolean hasUsed(String uniqueKey) {
-    return keys.keySet().stream().anyMatch(each -> each.uniqueKey().equals(uniqueKey));
+    return Stream.concat(keys.keySet().stream(), doubtfulRuns.stream())
+        .anyMatch(each -> each.uniqueKey().equals(uniqueKey));
   }
 
   /** Whether the entry has accepted a message or a schedule. */
@@ -114,17 +186,8 @@ final class PublishReading {
     return payloads.contains(message.payload());
   }
 
-  /** Whether the entry has accepted a message or a schedule with this key. */
-  boolean hasPublished(QueueId queue, String key) {
-    return published.contains(new QueueKey(queue, key));
-  }
-
-  /** Whether the entry has changed, cancelled or triggered the schedule whose run has this key. */
-  boolean mayCancelRun(@Nullable QueueKey run) {
-    return Stream.concat(keys.keySet().stream(), runNow.stream())
-        .anyMatch(
-            it ->
-                new QueueKey(it.queue(), UniqueKeyState.Schedule.runKeyOf(it.uniqueKey()))
-                    .equals(run));
+  /** Whether a job is a run, and the entry has told its schedule to run now. */
+  boolean isTriggered(Standing job) {
+    return runNow.contains(job.anyKey());
   }
 }

@@ -8,7 +8,12 @@ import dev.vez.domain.hash.Digest;
 import dev.vez.domain.id.MessageId;
 import dev.vez.domain.id.MessagePosition;
 import dev.vez.domain.id.QueueId;
+import dev.vez.domain.message.LaneRef;
 import dev.vez.domain.message.MessageMetadata;
+import dev.vez.domain.message.MessageTraits;
+import dev.vez.domain.message.Place;
+import dev.vez.domain.message.RowKind;
+import dev.vez.domain.message.Tracking;
 import dev.vez.domain.queue.QueueStateMachine;
 import dev.vez.domain.queue.stats.DeliveryStatus;
 import dev.vez.domain.record.ApiKeyRecord;
@@ -16,7 +21,6 @@ import dev.vez.domain.record.AuthenticationRecord;
 import dev.vez.domain.record.CatalogueRecord;
 import dev.vez.domain.record.ConfigRecord;
 import dev.vez.domain.record.ConsumerRecord;
-import dev.vez.domain.record.DeclaredSchedulesRecord;
 import dev.vez.domain.record.DelayedMessageRecord;
 import dev.vez.domain.record.DigestRecord;
 import dev.vez.domain.record.DirectoryRecord;
@@ -28,6 +32,8 @@ import dev.vez.domain.record.GroupRecord;
 import dev.vez.domain.record.IdempotencyKeyCheckRecord;
 import dev.vez.domain.record.IdempotencyKeyDeadlineRecord;
 import dev.vez.domain.record.IdempotencyKeyRecord;
+import dev.vez.domain.record.JobDetails;
+import dev.vez.domain.record.JobRecord;
 import dev.vez.domain.record.LaneMessageRecord;
 import dev.vez.domain.record.LaneRecord;
 import dev.vez.domain.record.LaneTimerRecord;
@@ -38,6 +44,7 @@ import dev.vez.domain.record.Mutation;
 import dev.vez.domain.record.PayloadRecord;
 import dev.vez.domain.record.QueueRecord;
 import dev.vez.domain.record.RecordKey;
+import dev.vez.domain.record.SchedulesRecord;
 import dev.vez.domain.record.SettingsRecord;
 import dev.vez.domain.record.SharedLimitRecord;
 import dev.vez.domain.record.StateReader;
@@ -71,13 +78,16 @@ final class Recount {
   private record FlowOf(QueueId queue, String key) {}
 
   /**
-   * A message with a name.
+   * A tracked job, and where its record must lead.
    *
-   * @param waiting its flow, due time and position; null if it is leased
+   * @param mustBeNewest whether no newer job can have taken its unique key
    */
-  private record Named(MessageId message, @Nullable Waiting waiting) {}
-
-  private record Waiting(String tenant, long dueMicros, MessagePosition position) {}
+  private record Tracked(
+      MessageTraits traits,
+      String tenant,
+      Place place,
+      MessagePosition position,
+      boolean mustBeNewest) {}
 
   private final RecordCodec codec = new RecordCodec();
   private final Set<QueueId> queues = new HashSet<>();
@@ -110,10 +120,10 @@ final class Recount {
   /** Active leases whose worker time is charged. */
   private final List<LeaseRecord> running = new ArrayList<>();
 
-  private final Map<RecordKey, UniqueKeyRecord> names = new HashMap<>();
-
-  /** Messages by the name records that must refer to them. */
-  private final Map<RecordKey, Named> named = new HashMap<>();
+  private final Map<RecordKey, UniqueKeyRecord> uniqueKeys = new HashMap<>();
+  private final Map<RecordKey, JobRecord> jobs = new HashMap<>();
+  private final Map<RecordKey.OfJob, Tracked> tracked = new HashMap<>();
+  private final Set<QueueId> cancelling = new HashSet<>();
 
   private final List<String> misplaced = new ArrayList<>();
   private Digest kept = Digest.ZERO;
@@ -266,25 +276,28 @@ final class Recount {
     counted = counted.plus(codec.hash(record));
     switch (record) {
       case DigestRecord digest -> kept = kept.plus(digest.sum());
-      case QueueRecord queue -> queues.add(queue.id());
+      case QueueRecord queue -> {
+        queues.add(queue.id());
+        if (StopRules.cancellationIn(queue) != null) {
+          cancelling.add(queue.id());
+        }
+      }
       case MessageRecord message -> {
         copies.merge(
             new Published(message.queue(), message.message().published()), 1, Integer::sum);
         waiting.merge(new FlowOf(message.queue(), message.tenant()), 1L, Long::sum);
-        name(
+        LaneRef lane = message.message().lane();
+        noteWaiting(
             message.queue(),
-            message.message(),
-            new Waiting(
-                message.tenant(),
-                0,
-                message.message().lane().isActive()
-                    ? message.message().lane().position()
-                    : message.position()));
+            message.tenant(),
+            Place.pendingOf(message.message()),
+            lane.isActive() ? lane.position() : message.position(),
+            message.message());
       }
       case LaneMessageRecord(var queue, var key, var message) -> {
         copies.merge(new Published(queue, message.published()), 1, Integer::sum);
         inLanes.merge(new FlowOf(queue, key), 1L, Long::sum);
-        name(queue, message, new Waiting(key, 0, message.lane().position()));
+        noteWaiting(queue, key, Place.pendingOf(message), message.lane().position(), message);
       }
       case LaneRecord lane -> lanes.merge(new FlowOf(lane.queue(), lane.tenant()), 1L, Long::sum);
       case LeaseRecord lease -> {
@@ -294,17 +307,21 @@ final class Recount {
         if (lease.state() == LeaseRecord.State.ACTIVE) {
           running.add(lease);
         }
-        if (!lease.isLast()) {
-          name(lease.queue(), lease.message(), null);
-        }
+        MessageMetadata message = lease.message();
+        track(
+            lease.queue(),
+            message.id(),
+            new Tracked(
+                message.traits(),
+                lease.tenant(),
+                Place.pendingOf(message),
+                lease.position(),
+                !lease.isLast()));
       }
       case DelayedMessageRecord away -> {
         copies.merge(new Published(away.queue(), away.message().published()), 1, Integer::sum);
         delayed.merge(new FlowOf(away.queue(), away.tenant()), 1L, Long::sum);
-        name(
-            away.queue(),
-            away.message(),
-            new Waiting(away.tenant(), away.dueMicros(), away.position()));
+        noteWaiting(away.queue(), away.tenant(), away.place(), away.position(), away.message());
       }
       case PayloadRecord payload ->
           payloads.add(new Published(payload.queue(), payload.published()));
@@ -320,14 +337,15 @@ final class Recount {
       }
       case TenantSettingsRecord ofKey ->
           settings.put(new FlowOf(ofKey.queue(), ofKey.tenant()), ofKey);
-      case UniqueKeyRecord name -> names.put(name.key(), name);
+      case UniqueKeyRecord key -> uniqueKeys.put(key.key(), key);
+      case JobRecord job -> jobs.put(job.key(), job);
       case CatalogueRecord _,
           FailureHistoryRecord _,
           LaneTimerRecord _,
           IdempotencyKeyRecord _,
           IdempotencyKeyCheckRecord _,
           IdempotencyKeyDeadlineRecord _,
-          DeclaredSchedulesRecord _,
+          SchedulesRecord _,
           SettingsRecord _,
           ConfigRecord _,
           ApiKeyRecord _,
@@ -338,15 +356,27 @@ final class Recount {
     }
   }
 
-  private void name(QueueId queue, MessageMetadata message, @Nullable Waiting place) {
-    if (place != null && message.traits().counts() != null) {
+  private void noteWaiting(
+      QueueId queue,
+      String tenant,
+      Place place,
+      MessagePosition position,
+      MessageMetadata message) {
+    MessageTraits traits = message.traits();
+    if (traits.counts() != null) {
       releasedMillis.merge(queue, message.publishedAtMillis(), Math::max);
     }
-    String name = message.traits().uniqueKey();
-    if (!name.isEmpty()
-        && named.put(new RecordKey.OfUniqueKey(queue, name), new Named(message.id(), place))
-            != null) {
-      misplaced.add("two messages of queue " + queue + " have the name " + name);
+    // A redrive takes the key of a job that has expired or was cancelled, and leaves that job.
+    boolean mustBeNewest =
+        place.kind() != RowKind.RESULT && traits.expiresMicros() == 0 && traits.batch() == null;
+    track(queue, message.id(), new Tracked(traits, tenant, place, position, mustBeNewest));
+  }
+
+  private void track(QueueId queue, MessageId id, Tracked job) {
+    MessageTraits traits = job.traits();
+    if ((traits.tracking() != null || !traits.uniqueKey().isEmpty() || traits.keepMillis() > 0)
+        && tracked.put(new RecordKey.OfJob(queue, id), job) != null) {
+      misplaced.add("two jobs of queue " + queue + " have the ID " + id);
     }
   }
 
@@ -448,30 +478,49 @@ final class Recount {
     return sums;
   }
 
-  private void compareNames() {
-    named.forEach(
-        (key, message) -> {
-          UniqueKeyRecord name = names.remove(key);
-          if (name == null
-              || !name.message().equals(message.message())
-              || (message.waiting() != null
-                  && !message
-                      .waiting()
-                      .equals(
-                          new Waiting(name.tenant(), name.place().micros(), name.position())))) {
-            misplaced.add("the name record of " + message + " is " + name);
+  private void compareJobs() {
+    tracked.forEach(
+        (id, job) -> {
+          JobRecord record = jobs.remove(id);
+          if (record == null || !matches(record, job)) {
+            misplaced.add("the record of " + job + " is " + record);
+          }
+          String uniqueKey = job.traits().uniqueKey();
+          UniqueKeyRecord key = uniqueKeys.get(new RecordKey.OfUniqueKey(id.queue(), uniqueKey));
+          if (!uniqueKey.isEmpty()
+              && job.mustBeNewest()
+              && !cancelling.contains(id.queue())
+              && (key == null || !key.newest().equals(id.id()))) {
+            misplaced.add("the key record of " + job + " is " + key);
           }
         });
-    // A job that was not cancelled by its name keeps the name until its lease ends.
-    leases.stream()
-        .filter(lease -> lease.fate() == LeaseRecord.Fate.CANCELLED)
-        .forEach(
-            lease -> names.values().removeIf(name -> name.message().equals(lease.message().id())));
-    names.values().forEach(name -> misplaced.add("there is no message for " + name));
+    jobs.values().forEach(record -> misplaced.add("there is no job for " + record));
+    for (UniqueKeyRecord key : uniqueKeys.values()) {
+      Tracked job = tracked.get(new RecordKey.OfJob(key.queue(), key.newest()));
+      if (job == null || !job.traits().uniqueKey().equals(key.uniqueKey())) {
+        misplaced.add(key + " leads to " + job);
+      }
+    }
+  }
+
+  private static boolean matches(JobRecord record, Tracked job) {
+    Tracking tracking = job.traits().tracking();
+    return tracking != null
+        && record.owner().equals(tracking.owner())
+        && record.tenant().equals(job.tenant())
+        && record.place().equals(job.place())
+        && record.position().equals(job.position())
+        && switch (record.details()) {
+          case JobDetails.Batch _ -> job.place().kind() == RowKind.FOLLOW_UP;
+          case JobDetails.Schedule _ -> job.place().kind() == RowKind.SCHEDULE;
+          case JobDetails.Outcome _ -> job.place().kind() == RowKind.RESULT;
+          case JobDetails.None _, JobDetails.Progress _ ->
+              job.place().kind() == RowKind.MESSAGE || job.place().kind() == RowKind.BLOCKED;
+        };
   }
 
   private void compare() {
-    compareNames();
+    compareJobs();
     copies.forEach(
         (message, count) -> {
           QueueId other = homes.put(message.position(), message.queue());

@@ -1,11 +1,19 @@
 package dev.vez.simulation.world;
 
+import dev.vez.domain.id.MessageId;
 import dev.vez.domain.id.QueueId;
 import dev.vez.domain.message.LaneRef;
+import dev.vez.domain.record.FlowLimits;
+import dev.vez.domain.record.FlowRecord;
+import dev.vez.domain.record.LaneRecord;
+import dev.vez.domain.record.Mutation;
 import dev.vez.domain.record.QueueRecord;
+import dev.vez.domain.record.RecordKey;
 import dev.vez.domain.record.RecordKey.OfLane;
+import dev.vez.domain.record.StateRecord;
 import dev.vez.domain.record.Sweep;
 import dev.vez.domain.record.SweepTask;
+import dev.vez.ports.storage.RecordImage;
 import dev.vez.simulation.audit.Invariant;
 import dev.vez.simulation.world.MessageLedger.Standing;
 import dev.vez.simulation.world.MessageLedger.State;
@@ -13,11 +21,14 @@ import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.BiConsumer;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Checks bulk retries for the {@link MessageLedger}, and knows which retry delays may end early.
+ * Checks bulk retries and retry pauses for the {@link MessageLedger}, and knows which retry delays
+ * may end early.
  */
 final class RetryRules {
 
@@ -29,6 +40,17 @@ final class RetryRules {
 
   private final Map<QueueId, Sweep> now = new LinkedHashMap<>();
 
+  /**
+   * The part of a pause in which a lane or flow waits for one of its jobs.
+   *
+   * @param isLock whether the job waits for the lease of an older one, and not for its own retry
+   */
+  private record Pause(@Nullable MessageId job, long untilMicros, boolean isLock) {}
+
+  /** By lane. An empty name stands for the tenant. */
+  private final Map<OfLane, Pause> pauses = new LinkedHashMap<>();
+
+  private PublishReading published = new PublishReading(0, List.of(), List.of());
   private List<OfLane> unblocked = List.of();
 
   RetryRules(BiConsumer<Invariant, String> misstep, LedgerEntry entry) {
@@ -45,20 +67,109 @@ final class RetryRules {
     }
   }
 
-  /** Begins an entry, given the earlier states of the messages that it has removed. */
-  void read(Stream<Standing> gone) {
-    Stream<Standing> dropped =
-        gone.filter(
-            it ->
-                (it.message().isRetry() || it.state() == State.LEASED) && entry.mayHaveDropped(it));
+  /**
+   * Begins an entry.
+   *
+   * @param failed the jobs that may have begun and ended a pause in this entry, as they were before
+   */
+  void read(Stream<Standing> failed, PublishReading newlyPublished) {
+    published = newlyPublished;
+    Stream<Standing> awaited =
+        pauses.values().stream()
+            .flatMap(
+                pause ->
+                    Stream.ofNullable(pause.job() == null ? null : entry.before(pause.job()))
+                        .filter(job -> pause.isLock() || mayStopWaiting(job)));
     Stream<Standing> retried =
         before.isEmpty() ? Stream.empty() : entry.allBefore().filter(this::mayRetry);
     unblocked =
-        Stream.concat(dropped, retried)
+        Stream.concat(failed, Stream.concat(awaited, retried))
             .map(RetryRules::laneOf)
             .distinct()
             .sorted(Comparator.comparing(OfLane::toString))
             .toList();
+  }
+
+  private boolean mayStopWaiting(Standing job) {
+    Standing later = entry.now(job.message().id());
+    return later == null || !entry.mayStillRun(later) || mayEndDelay(job);
+  }
+
+  /**
+   * Checks that each retry pause names a job that waits in its lane or flow, after {@link #read}.
+   */
+  void judgePauses(List<Mutation> mutations) {
+    for (Mutation mutation : mutations) {
+      switch (mutation) {
+        case Mutation.Put(StateRecord record, _) -> putPause(record);
+        case Mutation.Remove(OfLane lane) -> pauses.remove(lane);
+        case Mutation.Remove(RecordKey.OfFlow(var queue, var tenant)) ->
+            pauses.remove(new OfLane(queue, tenant, ""));
+        case Mutation.RemoveQueue(var queue) ->
+            pauses.keySet().removeIf(it -> it.queue().equals(queue));
+        case Mutation.Remove _ -> {}
+      }
+    }
+    pauses.values().removeIf(pause -> pause.untilMicros() <= entry.nowMicros());
+    pauses.forEach(
+        (lane, pause) -> {
+          Standing job = pause.job() == null ? null : entry.now(pause.job());
+          if (job == null || job.state() != State.WAITING || !laneOf(job).equals(lane)) {
+            misstep.accept(
+                Invariant.RETRY_PAUSE_HAS_JOB, lane + " has " + pause + ", but the job is " + job);
+          }
+        });
+  }
+
+  void restore(RecordImage image) {
+    image.all().forEach(this::putPause);
+    pauses.replaceAll((_, it) -> new Pause(it.job(), it.untilMicros(), mayBeLock(it.job())));
+  }
+
+  private void putPause(StateRecord record) {
+    if (record instanceof LaneRecord it) {
+      putPause((OfLane) it.key(), it.pausedBy(), it.pausedUntilMicros(), it.requestedUntilMicros());
+    } else if (record instanceof FlowRecord flow) {
+      FlowLimits it = flow.limits();
+      putPause(
+          new OfLane(flow.queue(), flow.tenant(), ""),
+          it.pausedBy(),
+          it.pausedUntilMicros(),
+          it.requestedUntilMicros());
+    }
+  }
+
+  private void putPause(
+      OfLane lane, @Nullable MessageId job, long untilMicros, long requestedMicros) {
+    Pause earlier = pauses.get(lane);
+    if (untilMicros <= requestedMicros) {
+      pauses.remove(lane);
+    } else if (earlier == null
+        || earlier.untilMicros() != untilMicros
+        || !Objects.equals(job, earlier.job())) {
+      pauses.put(lane, new Pause(job, untilMicros, mayBeLock(job)));
+    }
+  }
+
+  /** A job that fails has had a lease before the entry, and no other job had one with its key. */
+  private boolean mayBeLock(@Nullable MessageId id) {
+    Standing job = id == null ? null : entry.now(id);
+    return job != null
+        && !job.traits().uniqueKey().isEmpty()
+        && entry
+            .allBefore(job.anyKey())
+            .anyMatch(it -> it.state() == State.LEASED && !it.message().id().equals(id));
+  }
+
+  /** Whether a job pauses its lane until an older job with its key has ended. */
+  boolean waitsForLock(Standing job) {
+    Pause pause = pauses.get(laneOf(job));
+    return pause != null && pause.isLock() && job.message().id().equals(pause.job());
+  }
+
+  /** Whether an administrator may have ended the delay of a message that had this state. */
+  boolean mayEndDelay(Standing standing) {
+    return mayRetry(standing) || published.isTriggered(standing);
   }
 
   /**
@@ -75,7 +186,7 @@ final class RetryRules {
   }
 
   /** Whether a retry in progress concerns a message that had this state. */
-  boolean mayRetry(Standing standing) {
+  private boolean mayRetry(Standing standing) {
     Sweep retry = before.get(standing.queue());
     return retry != null
         && standing.message().isRetry()

@@ -98,6 +98,11 @@ final class SetbackRules {
       judgeDelay(before, now, 1, FailurePlan.declineMillisMax(earlier.declines() + 1));
     } else if (now.attempts() == before.attempts()) {
       check(lossesOf(now) == earlier.losses(), "a snooze has reset the losses", before, now);
+      check(
+          !(nack.verdict() instanceof NackVerdict.Snooze && now.message().isRetry()),
+          "a snoozed job counts as retrying",
+          before,
+          now);
     }
   }
 

@@ -112,7 +112,7 @@ final class StopRules {
     if (earlier == null || earlier.state() != State.LEASED) {
       return;
     }
-    if (mayBeStopped(earlier) || mayDrop(earlier) || published.cancelled.contains(earlier.key())) {
+    if (mayBeStopped(earlier) || mayDrop(earlier)) {
       answers.mayBeStopped.add(earlier.lease());
     }
     // An extension may report the cancellation of a tenant first, and then no notice follows.
@@ -124,9 +124,17 @@ final class StopRules {
     }
   }
 
-  /** Whether the entry may have cancelled a message that had this state, other than by its key. */
+  /** Whether this entry or an earlier one has begun to cancel the tenant of a message. */
+  boolean isTenantCancelled(Standing standing) {
+    return cancellationOf(standing, before) != null || cancellationOf(standing, now) != null;
+  }
+
+  /**
+   * Whether the entry may have cancelled a message that had this state, other than by its batch.
+   */
   boolean mayDrop(Standing standing) {
     return stopped.getOrDefault(Job.of(standing), false)
+        || published.mayCancel(standing)
         || cancellationOf(standing, before) != null
         || hasBegunCancellation(standing.tenant());
   }
@@ -168,9 +176,9 @@ final class StopRules {
 
   /** Checks a lease that continues. */
   private void judgeLease(Standing earlier, Standing later) {
-    boolean isKeyCancelled = published.cancelled.contains(earlier.key());
+
     long earliestMicros = earlier.stopMicros();
-    if (isKeyCancelled || stopped.containsKey(Job.of(earlier))) {
+    if (published.mayCancel(earlier) || stopped.containsKey(Job.of(earlier))) {
       earliestMicros = Math.min(earliestMicros, nowMicros + GRACE_MICROS);
     }
     for (Map<QueueId, Sweep> cancellations : List.of(before, now)) {
@@ -187,10 +195,7 @@ final class StopRules {
     if (later.stopMicros() > earlier.stopMicros()) {
       breach("a grace period was prolonged: " + later);
     }
-    // Unless the entry may have replaced the message before it cancelled the key.
-    if (isKeyCancelled
-        && published.accepted.isEmpty()
-        && !published.hasPublished(earlier.queue(), earlier.message().traits().uniqueKey())) {
+    if (published.cancels(earlier)) {
       expectStopped(later, nowMicros, /* isCancelled= */ true);
     }
   }

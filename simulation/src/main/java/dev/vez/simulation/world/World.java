@@ -124,7 +124,7 @@ public final class World {
 
   /** Whether the log has left any schedule or kept outcome. */
   public boolean hasSchedulesOrOutcomes() {
-    return logWatch.names().hasRows();
+    return logWatch.schedules().hasSchedules() || logWatch.ledger().hasOutcomes();
   }
 
   /** Returns the calls that nodes relay to each other. */

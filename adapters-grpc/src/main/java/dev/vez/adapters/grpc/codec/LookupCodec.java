@@ -5,7 +5,7 @@ import dev.vez.domain.message.MessageMetadata;
 import dev.vez.domain.message.MessageTraits;
 import dev.vez.domain.message.Recurrence;
 import dev.vez.domain.queue.stats.JobStatus;
-import dev.vez.domain.record.UniqueKeyState;
+import dev.vez.domain.record.JobDetails;
 import dev.vez.ports.api.Lookup;
 import dev.vez.protos.vez.v1.JobState;
 import dev.vez.protos.vez.v1.LookupRequest;
@@ -29,8 +29,10 @@ public final class LookupCodec {
         request.getQueue(),
         request.getTenant(),
         request.getUniqueKey(),
+        request.getMessageId(),
         Integer.toUnsignedLong(request.getWaitMs()),
-        cancelled);
+        cancelled,
+        /* isBound= */ false);
   }
 
   public static LookupResponse response(JobStatus status) {
@@ -49,18 +51,17 @@ public final class LookupCodec {
       }
     }
     switch (status.details()) {
-      case UniqueKeyState.Progress(var progress) ->
-          response.setProgress(WireTypes.shared(progress));
-      case UniqueKeyState.Batch batch ->
+      case JobDetails.Progress(var progress) -> response.setProgress(WireTypes.shared(progress));
+      case JobDetails.Batch batch ->
           response.setCounts(BatchCodec.counts(batch.reportedCounts())).setClosed(batch.isClosed());
-      case UniqueKeyState.Schedule schedule ->
+      case JobDetails.Schedule schedule ->
           response
               .setRepeat(repeat(schedule.rule()))
               .setNextRunMs(schedule.nextRunMillis())
               .setLastRunMs(schedule.runs().lastMillis())
               .setSkippedRuns(schedule.runs().skipped())
               .setPaused(schedule.isPaused());
-      case UniqueKeyState.None _, UniqueKeyState.Outcome _ -> {}
+      case JobDetails.None _, JobDetails.Outcome _ -> {}
     }
     return response.build();
   }
@@ -76,6 +77,7 @@ public final class LookupCodec {
     return Repeat.newBuilder()
         .setEveryMs(rule.everyMillis())
         .setJitterMs(rule.jitterMillis())
+        .setCatchUpMs(rule.catchUpMillis())
         .setCron(rule.cron())
         .setZone(rule.zone())
         .build();

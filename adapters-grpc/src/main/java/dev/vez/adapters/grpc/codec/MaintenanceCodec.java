@@ -6,7 +6,7 @@ import dev.vez.domain.message.FailedAttempt;
 import dev.vez.domain.message.MessageTraits;
 import dev.vez.domain.message.RowKind;
 import dev.vez.domain.queue.stats.MessageView;
-import dev.vez.domain.record.UniqueKeyState;
+import dev.vez.domain.record.JobDetails;
 import dev.vez.ports.api.EraseTenantUseCase;
 import dev.vez.ports.api.Peek;
 import dev.vez.ports.api.PeekedMessages;
@@ -96,7 +96,10 @@ public final class MaintenanceCodec {
             .setDeclines(message.setbacks().declines())
             .setLosses(message.setbacks().losses());
     encoded.setState(stateOf(peeked.state(), message.isRetry()));
-    if (peeked.state() != dev.vez.domain.message.MessageState.PENDING) {
+    boolean isClosedBatch = peeked.details() instanceof JobDetails.Batch batch && batch.isClosed();
+    if (peeked.state() != dev.vez.domain.message.MessageState.PENDING
+        && !peeked.links().isBlocked()
+        && !isClosedBatch) {
       encoded.setRemainingMs(peeked.remainingMillis());
     }
     addDetails(peeked.details(), encoded);
@@ -133,6 +136,7 @@ public final class MaintenanceCodec {
       PeekedMessage peeked, dev.vez.protos.vez.v1.PeekedMessage.Builder encoded) {
     PeekedMessages.Links links = peeked.links();
     encoded.setKeyTenant(links.keyTenant()).setRunPlace(links.runPlace());
+    encoded.setBlocked(links.isBlocked()).setDeclared(peeked.message().traits().isDeclared());
     if (links.batch() != null) {
       encoded.setBatch(BatchCodec.ref(links.batch()));
     }
@@ -143,16 +147,15 @@ public final class MaintenanceCodec {
   }
 
   private static void addDetails(
-      UniqueKeyState details, dev.vez.protos.vez.v1.PeekedMessage.Builder encoded) {
+      JobDetails details, dev.vez.protos.vez.v1.PeekedMessage.Builder encoded) {
     switch (details) {
-      case UniqueKeyState.Progress(var progress) -> encoded.setProgress(WireTypes.shared(progress));
-      case UniqueKeyState.Batch batch ->
+      case JobDetails.Progress(var progress) -> encoded.setProgress(WireTypes.shared(progress));
+      case JobDetails.Batch batch ->
           encoded
               .setState(MessageState.MESSAGE_STATE_WAITING_FOR_BATCH)
               .setCounts(BatchCodec.counts(batch.reportedCounts()))
-              .setClosed(batch.isClosed())
-              .setCancelled(batch.isCancelled());
-      case UniqueKeyState.Schedule schedule ->
+              .setClosed(batch.isClosed());
+      case JobDetails.Schedule schedule ->
           encoded
               .setState(MessageState.MESSAGE_STATE_RECURRING)
               .setRepeat(LookupCodec.repeat(schedule.rule()))
@@ -161,7 +164,7 @@ public final class MaintenanceCodec {
               .setSkippedRuns(schedule.runs().skipped())
               .setSkippedInRow(schedule.runs().skippedInRow())
               .setPaused(schedule.isPaused());
-      case UniqueKeyState.None _, UniqueKeyState.Outcome _ -> {}
+      case JobDetails.None _, JobDetails.Outcome _ -> {}
     }
   }
 

@@ -120,14 +120,15 @@ public final class PublishCodec {
               case ON_CONFLICT_REPLACE -> OnConflict.REPLACE;
               case UNRECOGNIZED -> null;
             },
-            message.getIdAsKey(),
+            message.getHandle(),
             unsupported);
     return options.equals(PublishOptions.NONE) ? PublishOptions.NONE : options;
   }
 
   private static Recurrence recurrence(Repeat repeat) {
     return new Recurrence(WireTypes.count(repeat.getEveryMs()), repeat.getCron(), repeat.getZone())
-        .withJitter(WireTypes.count(repeat.getJitterMs()));
+        .withJitter(WireTypes.count(repeat.getJitterMs()))
+        .withCatchUp(WireTypes.count(repeat.getCatchUpMs()));
   }
 
   /**
@@ -193,6 +194,7 @@ public final class PublishCodec {
                     case REPLACED -> PublishStatus.PUBLISH_STATUS_REPLACED;
                   })
               .setUniqueKey(message.uniqueKey())
+              .setHasHandle(message.hasHandle())
               .build();
       case Result.Rejected<PublishedMessage>(var reason) ->
           PublishResult.newBuilder().setFailure(failure(reason)).build();

@@ -8,6 +8,7 @@ import dev.vez.ports.result.Rejection;
 import dev.vez.protos.vez.v1.ErrorReason;
 import io.grpc.Status.Code;
 import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A rejection as the client sees it: code, text and reason. Used both for a failed call and for one
@@ -126,7 +127,7 @@ record RejectionDetails(
               ErrorReason.UNIQUE_KEY_CONFLICT,
               "the unique key is held by message %s, %s",
               claim.message(),
-              alternatives(claim.kind(), rejected));
+              alternatives(claim, rejected));
       case Rejection.NodeBehind(var nodeId, var entries) ->
           of(
               Code.FAILED_PRECONDITION,
@@ -212,27 +213,31 @@ record RejectionDetails(
   }
 
   /** Describes the holder of a unique key, and what the producer can do. */
-  private static String alternatives(UniqueKeyClaim.Kind holder, UniqueKeyClaim.Kind rejected) {
-    String otherKind =
-        ". Jobs, schedules and batches never replace or skip each other: use another key, or cancel the holder";
-    String ofMember = ". A member of a batch can only skip or replace a member of the same batch";
-    return switch (holder) {
-      case MESSAGE ->
-          "an unfinished job"
-              + (holder == rejected
-                  ? ". Set on_conflict to skip or replace, or use another key. To name a kind of job, set its type instead"
-                      + ofMember
-                  : otherKind);
-      case BATCH ->
-          "the follow-up of an unfinished batch"
-              + (holder == rejected
-                  ? ". Set on_conflict to skip, use another key, or cancel that batch and wait for its end with lookup"
-                      + ofMember
-                  : otherKind);
-      case SCHEDULE -> "a schedule" + otherKind;
-      case CANCELLED_BATCH ->
-          "the follow-up of a cancelled batch, until its running members have ended and workers have reached the others. Wait for that with lookup, or use another key";
-    };
+  private static String alternatives(UniqueKeyClaim holder, @Nullable UniqueKeyClaim rejected) {
+    String what =
+        switch (holder.kind()) {
+          case MESSAGE -> "an unfinished job";
+          case BATCH -> "the follow-up of an unfinished batch";
+          case SCHEDULE -> "a schedule";
+          case DECLARED_SCHEDULE -> "a declared schedule";
+        };
+    if (rejected == null) {
+      return what
+          + ". Redrive the dead letter after that has ended, or delete it if it is outdated";
+    } else if (holder.kind() == UniqueKeyClaim.Kind.DECLARED_SCHEDULE) {
+      return what + ". Only a declaration can change it: use another key";
+    } else if (holder.kind() != rejected.kind()) {
+      return what
+          + ". Jobs, schedules and batches never replace or skip each other: use another key, or cancel the holder";
+    } else if (!holder.type().equals(rejected.type())) {
+      return what
+          + (holder.type().isEmpty() ? " without a type" : " of type \"" + holder.type() + "\"")
+          + ". A job only skips or replaces a job of its own type: use another key, for example with the type as a prefix";
+    }
+    return what
+        + (holder.kind() == UniqueKeyClaim.Kind.BATCH
+            ? ". Set on_conflict to skip, use another key, or cancel that batch first"
+            : ". Set on_conflict to skip or replace, or use another key. To name a kind of job, set its type instead");
   }
 
   private static String describe(BacklogPart part, long max) {

@@ -150,6 +150,7 @@ public final class SettingsCodec {
         }
         yield new TextMap(texts);
       }
+      case List<?> values -> values.stream().map(SettingsCodec::fromWire).toList();
       default -> value;
     };
   }

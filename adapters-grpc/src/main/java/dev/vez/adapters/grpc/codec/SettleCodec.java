@@ -79,7 +79,8 @@ public final class SettleCodec {
               verdict(nack),
               nack.getStackTrace(),
               nack.getAbandoned(),
-              nack.getJobType()));
+              nack.getJobType(),
+              nack.hasBackoffMs() ? WireTypes.count(nack.getBackoffMs()) : -1));
     }
     for (Extend extend : request.getExtendsList()) {
       LeasedMessage message = LeaseToken.parse(extend.getLeaseId());

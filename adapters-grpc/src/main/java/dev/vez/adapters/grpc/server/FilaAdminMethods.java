@@ -68,7 +68,7 @@ public final class FilaAdminMethods {
                 by.queues()
                     .redrive(
                         Redrive.ofFila(request.getDlqQueue(), WireTypes.count(request.getCount()))),
-            messages -> RedriveResponse.newBuilder().setRedriven(messages).build())
+            result -> RedriveResponse.newBuilder().setRedriven(result.moved()).build())
         .list(
             FilaAdminGrpc.getListQueuesMethod(),
             merging(MergedLists::filaQueues),

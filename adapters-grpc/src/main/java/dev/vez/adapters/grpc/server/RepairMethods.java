@@ -90,11 +90,14 @@ final class RepairMethods {
             byQueue(DeclareSchedulesRequest::getQueue),
             (request, by) ->
                 by.messaging()
-                    .declareSchedules(PublishCodec.declaration(request, by.origin().connection())),
+                    .declareSchedules(
+                        PublishCodec.declaration(request, by.origin().connection()),
+                        request.request().getForce()),
             declared ->
                 DeclareSchedulesResponse.newBuilder()
                     .setChanged(declared.changed())
                     .setRemoved(declared.removed())
+                    .setSuperseded(declared.isSuperseded())
                     .build());
   }
 
@@ -137,9 +140,9 @@ final class RepairMethods {
       case BATCH_ACTION_CLOSE -> maintenance.changeBatch(key, id, ChangeBatch.Action.CLOSE);
       case BATCH_ACTION_RELEASE -> maintenance.changeBatch(key, id, ChangeBatch.Action.RELEASE);
       case BATCH_ACTION_CANCEL -> maintenance.changeBatch(key, id, ChangeBatch.Action.CANCEL);
-      case BATCH_ACTION_DELETE -> maintenance.changeBatch(key, id, ChangeBatch.Action.DELETE);
+
       case BATCH_ACTION_UNSPECIFIED, UNRECOGNIZED ->
-          invalid("action", "must be BATCH_ACTION_CLOSE, _RELEASE, _CANCEL or _DELETE");
+          invalid("action", "must be BATCH_ACTION_CLOSE, _RELEASE or _CANCEL");
     };
   }
 

@@ -120,7 +120,11 @@ final class VezAdminMethods {
             VezAdminGrpc.getRedriveMethod(),
             byQueue(RedriveRequest::getDeadLetterQueue),
             (request, by) -> by.queues().redrive(redrive(request)),
-            messages -> RedriveResponse.newBuilder().setRedriven(messages).build())
+            result ->
+                RedriveResponse.newBuilder()
+                    .setRedriven(result.moved())
+                    .setLeft(result.left())
+                    .build())
         .unary(
             VezAdminGrpc.getDeclareMethod(),
             byTarget(DeclareRequest::getTarget),

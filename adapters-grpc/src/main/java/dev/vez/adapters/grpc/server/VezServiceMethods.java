@@ -87,7 +87,9 @@ final class VezServiceMethods {
                             new CancelRequest(
                                 request.getQueue(),
                                 request.getTenant(),
-                                request.getUniqueKeysList())),
+                                request.getUniqueKeysList(),
+                                request.getMessageIdsList(),
+                                /* isBound= */ false)),
                 VezServiceMethods::cancelled)
             .unary(
                 VezServiceGrpc.getCloseBatchMethod(),
@@ -157,6 +159,7 @@ final class VezServiceMethods {
             case CANCELLED -> CancelResult.CANCEL_RESULT_CANCELLED;
             case RUNNING -> CancelResult.CANCEL_RESULT_RUNNING;
             case NOT_FOUND -> CancelResult.CANCEL_RESULT_NOT_FOUND;
+            case DEAD -> CancelResult.CANCEL_RESULT_DEAD;
           });
     }
     return response.build();

@@ -55,6 +55,8 @@ class SettingsCodecTest {
           case DECIMAL -> List.of(0L, 1L, 16_667L, type.max() - 1, type.max());
           case BOOLEAN -> List.of(false, true);
           case CHOICE -> type.choices();
+          case DURATIONS ->
+              List.of(List.of(type.min()), List.of(type.max(), type.min(), type.max()));
           case LIST -> List.of(List.of("a", "b"));
           case QUEUE -> List.of("jobs-dlq");
           case MAP -> List.of(new TextMap(Map.of("owner", "billing", "a.b", "")));

@@ -45,8 +45,34 @@ class SettleCodecTest {
             Result.accepted(
                 List.of(
                     new Settlement.Nack(
-                        JOB, "", WorkReport.NONE, new Verdict.Decline(true), "", false, "report"),
-                    new Settlement.Nack(JOB, "", WorkReport.NONE, null, "", true, "export"))));
+                        JOB,
+                        "",
+                        WorkReport.NONE,
+                        new Verdict.Decline(true),
+                        "",
+                        false,
+                        "report",
+                        -1),
+                    new Settlement.Nack(JOB, "", WorkReport.NONE, null, "", true, "export", -1))));
+  }
+
+  @Test
+  void shouldTellABackoffOfZeroFromNone() {
+    SettleRequest.Builder builder = SettleRequest.newBuilder();
+    var token = LeaseToken.of(JOB.id(), JOB.lease());
+    builder.addNacksBuilder().setLeaseId(token);
+    builder.addNacksBuilder().setLeaseId(token).setBackoffMs(0);
+    builder.addNacksBuilder().setLeaseId(token).setBackoffMs(-1); // The largest unsigned number.
+    SettleRequest request = builder.build();
+
+    assertThat(
+            SettleCodec.input("orders", request, Bytes.wrap(request.toByteArray()), false)
+                .map(
+                    input ->
+                        input.settlements().stream()
+                            .map(nack -> ((Settlement.Nack) nack).backoffMillis())
+                            .toList()))
+        .isEqualTo(Result.accepted(List.of(-1L, 0L, Long.MAX_VALUE)));
   }
 
   @Test

@@ -67,7 +67,7 @@ final class QueueOperations {
   private SqsQueue create(String name, Map<QueueAttribute, String> attributes, SqsRequest request) {
     DeclareRequest.Builder declaration = declaration(name, DeclareMode.DECLARE_MODE_CREATE);
     Settings.Builder settings = declaration.getSettingsBuilder();
-    settings.setMaxAttempts(0).setMaxRetryDelayMs(0);
+    settings.setMaxAttempts(0).addRetryDelaysMs(0);
     if (SqsQueue.isFifo(name)) {
       settings.setIdempotencyScope("queue").setIdempotencyWindowMs(DEDUPLICATION_MILLIS);
       settings.setKeepOrder(true).getPerTenantBuilder().setConcurrency(1);

@@ -147,6 +147,9 @@ const sum = (counts, states) => states.reduce((total, state) => total + number(c
 const PURGED = ['pending', 'retrying', 'scheduled', 'batches'];
 const CANCELLED = ['pending', 'running', 'retrying', 'scheduled', 'batches', 'schedules'];
 
+const membersWarning = ({ batches }) =>
+  number(batches) > 0 ? ' The members of these batches are cancelled, in any queue.' : '';
+
 const option = (name, value) => (value == null ? '' : ` --${name} ${argument(String(value))}`);
 
 /** Names a queue, a tenant, a lane or a shared limit. */
@@ -262,8 +265,9 @@ const forMessage = (label, queue, { message, place }, { verb, method, result, ..
     ...change,
   });
 
-/** Ends the delay of a scheduled or retrying message. */
+/** Ends the delay of a scheduled or retrying message. A job that waits for its key has none. */
 export function retryNow(queue, peeked) {
+  if (peeked.blocked) return false;
   const verb = peeked.state === 'MESSAGE_STATE_RETRYING' ? 'Retry' : 'Run';
   return forMessage(`${verb} now`, queue, peeked, {
     isOwn: true,
@@ -309,17 +313,12 @@ export const redriveMessage = (queue, peeked, source) =>
     result: `Message redriven to ${source}.`,
   });
 
-const DELETION = {
-  MESSAGE_STATE_RECURRING: 'This ends the schedule. A pending or running run continues.',
-  CANCELLING: 'This frees the key of the cancelled batch. Members that have not been dropped yet will run.',
-};
-
 export const deleteMessage = (queue, peeked) =>
   forMessage('Delete', queue, peeked, {
     isOwn: true,
     isDestructive: true,
     question: `Delete the message ${labelOf(peeked)}?`,
-    details: DELETION[peeked.cancelled ? 'CANCELLING' : peeked.state] ?? 'This cannot be undone.',
+    details: peeked.repeat ? 'This ends the schedule, and cancels its unfinished run.' : 'This cannot be undone.',
     verb: 'delete',
     method: 'DeleteMessage',
     result: 'Message deleted.',
@@ -336,8 +335,10 @@ export const cancelAll = (target, shown) =>
       const total = sum(counts, CANCELLED);
       return {
         total,
-        question: `Cancel ${messages(total, target)}?`,
-        details: `${byState(counts, CANCELLED)}. Running jobs are asked to stop. All other messages are permanently deleted.`,
+        question: `Cancel ${counts.schedules ? 'up to ' : ''}${messages(total, target)}?`,
+        details:
+          `${byState(counts, CANCELLED)}.${membersWarning(counts)} Running jobs are asked to stop. ` +
+          `${counts.schedules ? 'Declared schedules remain. ' : ''}All other messages are permanently deleted.`,
       };
     },
     command: () => `vez cancel ${argument(target.queue)}${option('tenant', target.tenant)} --all`,
@@ -362,7 +363,7 @@ export const purge = (target, shown, noun = 'message') =>
         question: `Delete ${counts.isIncomplete ? 'at least ' : ''}${messages(total, target, noun)}?`,
         details:
           noun === 'message'
-            ? `${byState(counts, PURGED)}. This cannot be undone. Running jobs${counts.schedules ? ' and recurring schedules' : ''} remain.`
+            ? `${byState(counts, PURGED)}.${membersWarning(counts)} This cannot be undone. Running jobs${counts.schedules ? ' and recurring schedules' : ''} remain.`
             : 'This cannot be undone.',
       };
     },
@@ -486,19 +487,20 @@ export function redrive(target, error) {
         total,
         isFinal: true,
         question: `Redrive ${messages(total, target, 'dead letter')}?`,
-        details: `${which}Each message returns to its source queue, and its attempt count is reset.`,
+        details: `${which}Each message returns to its source queue, and its attempt count is reset. It stays if an unfinished job holds its unique key.`,
       };
     },
     fields: [RATE],
     command: ({ total, rate }) =>
       `vez redrive ${selection(target, error)}${option('count', total)}${option('rate', rate || null)}`,
     run: async ({ total, rate }) => {
-      const { redriven } = await callForLong('vez.v1.VezAdmin/Redrive', {
+      const { redriven, left } = await callForLong('vez.v1.VezAdmin/Redrive', {
         ...request,
         count: total,
         ratePerSecond: number(rate),
       });
-      return `${counted(redriven, 'dead letter')} redriven.`;
+      const rest = number(left) ? ` ${count(left)} left, because unfinished jobs hold the same unique keys.` : '';
+      return `${counted(redriven, 'dead letter')} redriven.${rest}`;
     },
   });
 }

@@ -2,6 +2,7 @@
 import { call, orElse, read } from './api.js';
 import { button, commandForKey, keyOf, retryNow, stop } from './actions.js';
 import { h } from './dom.js';
+import { stateText } from './jobs.js';
 import { figure, section, table } from './parts.js';
 import { count, counted, link, linkToMessage, number, stateOf } from './text.js';
 
@@ -18,27 +19,29 @@ const CHANGES = {
   RELEASE: {
     label: 'Release follow-up',
     command: 'batch release',
-    details: 'The follow-up runs now, with the current counts. Unfinished members continue as ordinary jobs.',
+    isDestructive: true,
+    ask: key => `Cancel the unfinished members of ${key}, and release its follow-up?`,
+    details: 'Members that have not started are dropped. The follow-up runs now, with the current counts.',
     result: 'Follow-up released.',
   },
   CANCEL: {
     label: 'Cancel batch',
     command: 'cancel',
     isDestructive: true,
-    details: 'The follow-up will never run, and members that have not started are dropped.',
+    details: 'The follow-up will never run, and members that have not started are dropped, also in nested batches.',
     result: 'Batch cancelled.',
   },
 };
 
-/** The buttons for the peeked follow-up of a batch that is not cancelled. */
+/** The buttons for the peeked follow-up of a batch. */
 export const batchRepairs = (queue, peeked) =>
   Object.entries(CHANGES)
     .filter(([action]) => action !== 'CLOSE' || !peeked.closed)
-    .map(([action, { label, command, result, ...change }]) =>
+    .map(([action, { label, ask, command, result, ...change }]) =>
       button(label, {
         ...change,
         isOwn: true,
-        question: `${label} ${peeked.uniqueKey}?`,
+        question: ask?.(peeked.uniqueKey) ?? `${label} ${peeked.uniqueKey}?`,
         command: () => commandForKey(command, queue, peeked),
         run: async () => {
           const request = { ...keyOf(queue, peeked), messageId: peeked.message.id, action: 'BATCH_ACTION_' + action };
@@ -66,14 +69,15 @@ export async function unfinishedMembers(queue, followUp) {
   );
 }
 
-const REPAIRS = { RUNNING: stop, RETRYING: retryNow, SCHEDULED: retryNow };
+/** A scheduled member may be waiting for its key instead of a time, which only its own page shows. */
+const REPAIRS = { RUNNING: stop, RETRYING: retryNow };
 
 function memberTable(members) {
   const rows = members.map(each => ({ ...each, message: { id: each.messageId, metadata: { tenant: each.tenant } } }));
   return table(rows, each => each.messageId, [
     ['Message', 'message', each => h('a', { class: 'id', href: linkToMessage(each.queue, each) }, each.messageId)],
     ['Queue', 'name', each => h('a', { href: link('queues', each.queue) }, each.queue)],
-    ['State', 'name', each => stateOf(each).toLowerCase().replaceAll('_', ' ')],
+    ['State', 'name', stateText],
     ['Failed attempts', 'figure', each => figure(each.attempts)],
     ['', 'actions', each => REPAIRS[stateOf(each)]?.(each.queue, each)],
   ]);

@@ -23,7 +23,8 @@ const clipped = text => (text ? h('span', { class: 'clipped' }, text) : nothing(
 
 const headersOf = each => ownHeaders(each).map(pair => pair.join(': '));
 
-const dueIn = ({ remainingMs }) => h('span', { title: time(Date.now() + number(remainingMs)) }, duration(remainingMs));
+const dueIn = ({ remainingMs }) =>
+  remainingMs == null ? nothing() : h('span', { title: time(Date.now() + number(remainingMs)) }, duration(remainingMs));
 
 // Columns for `table`. One without any content is left out.
 const HEADERS = ['Headers', 'reason', each => clipped(headersOf(each).join(', '))];
@@ -66,7 +67,12 @@ export const LISTS = {
     state: 'SCHEDULED',
     noun: ['scheduled message'],
     order: 'Earliest due first.',
-    columns: queue => [HEADERS, DUE, actions(each => retryNow(queue, each))],
+    columns: queue => [
+      HEADERS,
+      ['Waits for', 'reason', each => (each.blocked ? 'a running job with the same key' : nothing())],
+      DUE,
+      actions(each => retryNow(queue, each)),
+    ],
   },
   batches: {
     title: 'Batches',
@@ -74,7 +80,7 @@ export const LISTS = {
     noun: ['unfinished batch', 'unfinished batches'],
     order: 'Each row is a batch follow-up, with member counts.',
     columns: () => [
-      ['Status', 'reason', each => (each.cancelled ? 'cancelled' : each.closed ? 'closed' : 'open')],
+      ['Status', 'reason', each => (each.closed ? 'closed' : 'open')],
       ['Members', 'share', each => members(each.counts)],
       ...['Unfinished', 'Succeeded', 'Failed', 'Dropped'].map(name => [
         name,
@@ -89,9 +95,10 @@ export const LISTS = {
     title: 'Schedules',
     state: 'RECURRING',
     noun: ['recurring schedule'],
-    order: 'Times are in your local time zone.',
+    order: 'Times are in your local time zone. Runs are skipped during an unfinished run, an outage or a pause.',
     columns: queue => [
       ['Rule', 'reason', each => h('code', {}, ruleOf(each.repeat))],
+      ['Declared', 'name', each => (each.declared ? 'yes' : nothing())],
       ['Next run', 'figure', each => (each.paused ? 'paused' : runTime(each.nextRunMs))],
       ['Last run', 'figure', each => runTime(each.lastRunMs) ?? nothing()],
       ['Skipped runs', 'figure', each => figure(each.skippedRuns, { class: each.skippedInRow > 1 && 'alarm' })],

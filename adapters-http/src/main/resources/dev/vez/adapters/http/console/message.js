@@ -4,7 +4,7 @@ import { deadLetter, deleteMessage, retryNow, stop } from './actions.js';
 import { batchRepairs, unfinishedMembers } from './batches.js';
 import { deadLetterQueueOf } from './counts.js';
 import { h } from './dom.js';
-import { batch, data, hasEnded, keyAndId, lookup, outcome, ruleOf, runTime } from './jobs.js';
+import { batch, data, keyAndId, lookup, lookupById, outcome, ruleOf, runTime } from './jobs.js';
 import { ownHeaders, redriveIfDead } from './lists.js';
 import { facts, section, table, title } from './parts.js';
 import { scheduleRepairs, unfinishedRun } from './schedules.js';
@@ -23,7 +23,7 @@ const SEARCHES = 2;
 const first = async (request, only, pages) =>
   (await peek(request, { wanted: 1, pages, only }).catch(orElse({ messages: [] }))).messages[0];
 
-/** Finds a message by its ID. The broker has no index for IDs, so this reads the messages of a queue or tenant. */
+/** Finds a message by its ID. The broker has no index of all IDs, so this reads the messages of a queue or tenant. */
 export const find = (target, id) => first(target, each => each.message.id === id, SEARCHED / 100);
 
 /** Opens the page of a message that has failed with a pattern of errors. */
@@ -60,12 +60,12 @@ export async function withKey(target, uniqueKey) {
   const found = await holderOf(target, uniqueKey);
   if (found) return message({ ...target, tenant: found.message.metadata.tenant }, found.message.id, found.place);
   const status = await lookup(target, uniqueKey);
-  return hasEnded(status)
+  return status.messageId
     ? outcome(uniqueKey, status)
     : [title('This message is no longer here', [h('strong', {}, uniqueKey), ' has ended, or was moved or deleted.'])];
 }
 
-/** The message of this page: { id, queue, place, misses, source, handle, payload }. */
+/** The message of this page: { id, queue, place, misses, source, key, isPlain, payload }. */
 let followed = {};
 addEventListener('hashchange', () => (followed = {}));
 
@@ -75,9 +75,9 @@ const at = async ({ queue, place }, payloads) => (await call(PEEK, { queue, plac
 async function follow(target, state) {
   const known = state.place && (await at(state));
   if (known?.message.id === state.id) return known;
-  const holder = state.handle && (await holderOf(...state.handle));
+  const holder = state.key && (await holderOf(...state.key));
   if (holder?.message.id === state.id) {
-    Object.assign(state, { queue: state.handle[0].queue, place: holder.place });
+    Object.assign(state, { queue: state.key[0].queue, place: holder.place });
     return holder;
   }
   if (state.misses === SEARCHES) return undefined;
@@ -96,14 +96,14 @@ const HEADLINES = {
   SCHEDULED: 'This message is scheduled',
   RETRYING: 'This message is retrying',
   WAITING_FOR_BATCH: 'This follow-up is waiting for its batch',
-  CANCELLING: 'This batch was cancelled',
+  BLOCKED: 'This job is waiting for a running job with the same key',
   RECURRING: 'This is a recurring schedule',
   PAUSED: 'This schedule is paused',
 };
 
 const REMAINING = {
   RUNNING: 'until its lease ends',
-  WAITING_FOR_BATCH: 'until the batch times out',
+  WAITING_FOR_BATCH: 'until it times out without a new member',
   RECURRING: 'until its next run',
 };
 
@@ -111,13 +111,13 @@ export async function message(target, id, place) {
   if (followed.id !== id) followed = { id, queue: target.queue, place, misses: 0 };
   const mine = followed;
   const found = await follow(target, mine);
-  if (found?.uniqueKey) {
-    const queue = sourceOf(mine.queue, found) ?? mine.queue;
-    mine.handle ??= [{ queue, tenant: found.keyTenant }, found.uniqueKey];
-  }
-  const latest = mine.handle ? await lookup(...mine.handle) : {};
-  const status = latest.messageId === id ? latest : {}; // A newer message may have taken the key.
-  if (!found && hasEnded(status)) return outcome(mine.handle[1], status);
+  mine.source = (found && stateOf(found) === 'PENDING' && sourceOf(mine.queue, found)) || mine.source;
+  const home = mine.source ?? mine.queue;
+  if (found?.uniqueKey) mine.key ??= [{ queue: home, tenant: found.keyTenant }, found.uniqueKey];
+  // Each lookup writes to the log, so a message without a handle gets only one.
+  const status = mine.isPlain ? {} : await lookupById(home, id);
+  mine.isPlain = !status.messageId && !mine.key;
+  if (!found && status.messageId) return outcome(mine.key?.[1], status);
   if (!found)
     return [title('This message is no longer here', [h('code', {}, id), ' has succeeded, or was moved or deleted.'])];
   const { queue } = mine;
@@ -126,11 +126,10 @@ export async function message(target, id, place) {
   const isBatch = state === 'WAITING_FOR_BATCH';
   const keyLink = (ofQueue, key) => h('a', { href: linkToKey(ofQueue, found.keyTenant, key) }, key);
   const source = state === 'PENDING' ? sourceOf(queue, found) : undefined;
-  const isDue = state !== 'SCHEDULED'; // The timestamp of a scheduled message is its due time.
-  mine.source = source ?? mine.source;
+  const isDue = state !== 'SCHEDULED' || found.blocked; // The timestamp of a scheduled message is its due time.
   return [
     title(
-      source ? 'This message is a dead letter' : HEADLINES[found.cancelled ? 'CANCELLING' : found.paused ? 'PAUSED' : state],
+      source ? 'This message is a dead letter' : HEADLINES[found.blocked ? 'BLOCKED' : found.paused ? 'PAUSED' : state],
       keyAndId(found.uniqueKey, id),
       source && redriveIfDead(queue, found),
       repairs(queue, found),
@@ -138,7 +137,7 @@ export async function message(target, id, place) {
     facts(
       isDue && [age(timestamps.publishedAt), 'since it was published'],
       state === 'RECURRING'
-        ? [count(found.skippedRuns), 'skipped runs']
+        ? [count(found.skippedRuns), 'skipped or missed runs']
         : !isBatch && [
             count(metadata.attempts),
             metadata.attempts === 1 ? 'failed attempt' : 'failed attempts',
@@ -169,6 +168,7 @@ export async function message(target, id, place) {
         ['Type', found.message.type],
         ['Unique key', found.uniqueKey],
         ['Rule', found.repeat && ruleOf(found.repeat)],
+        ['Declared', found.declared && 'Only its application can change or end it'],
         ['Next run', !found.paused && runTime(found.nextRunMs)],
         ['Last run', runTime(found.lastRunMs)],
         ['Schedule', found.run && keyLink(source ?? queue, found.run.schedule)],
@@ -208,9 +208,9 @@ function repairs(queue, found) {
     case 'SCHEDULED':
       return [retryNow(queue, found), remove];
     case 'WAITING_FOR_BATCH':
-      return found.cancelled ? remove : batchRepairs(queue, found);
+      return batchRepairs(queue, found);
     case 'RECURRING':
-      return [scheduleRepairs(queue, found), remove];
+      return [scheduleRepairs(queue, found), !found.declared && remove];
     default:
       return remove;
   }

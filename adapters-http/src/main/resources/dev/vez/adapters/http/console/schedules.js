@@ -10,7 +10,7 @@ const CHANGES = {
   RUN_NOW: {
     label: 'Run now',
     verb: 'Run',
-    details: 'An extra run starts now, and replaces a run that is retrying or snoozed. The next planned time stays.',
+    details: 'An extra run starts now. If a run is retrying or snoozed, it continues instead. The next planned time stays.',
     result: 'Run requested.',
   },
   PAUSE: {
@@ -20,7 +20,7 @@ const CHANGES = {
   },
   RESUME: {
     verb: 'Resume',
-    details: 'The schedule continues at its next planned time. Omitted runs are not made up for.',
+    details: 'The schedule continues at its next planned time. Skipped runs are not made up.',
     result: 'Schedule resumed.',
   },
 };
@@ -43,12 +43,12 @@ export const scheduleRepairs = (queue, peeked) =>
   });
 
 /** The section about the run that a schedule waits for; false if there is none. */
-export async function unfinishedRun(queue, { runPlace, lastRunMs }) {
+export async function unfinishedRun(queue, { runPlace, lastRunMs, repeat }) {
   const run = runPlace && (await call('vez.v1.VezAdmin/PeekMessages', { queue, place: runPlace })).messages?.[0];
   if (!run) return false;
   return section(
     'Unfinished run',
-    'further runs are skipped until it ends',
+    repeat.catchUpMs > 0 ? 'further runs are made up when it ends' : 'further runs are skipped until it ends',
     h('p', {}, `The run of ${runTime(lastRunMs)} ${statusOf(run)}.`),
     run.error && h('p', { class: 'error' }, run.error),
     h(

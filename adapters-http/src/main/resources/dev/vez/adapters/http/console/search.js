@@ -1,7 +1,7 @@
 // Finds messages by ID or unique key, tenants by the beginning of their names, and queues by a part of their names.
 import { call, peek } from './api.js';
 import { h } from './dom.js';
-import { hasEnded, lookup } from './jobs.js';
+import { lookup, stateText } from './jobs.js';
 import { find, SEARCHED } from './message.js';
 import { figure, pager, section, table, title } from './parts.js';
 import { count, counted, depth, isForDeadLetters, link, linkTo, linkToMessage, query } from './text.js';
@@ -35,21 +35,13 @@ export async function search(text, options) {
       `Found ${found.join(', ')}. `,
       searched < total &&
         `Searched ${count(searched)} of ${count(total)} queues for tenants and messages, largest first. `,
-      ID.test(text) && `Search by ID covers only the first ${count(SEARCHED)} messages of a queue.`,
+      ID.test(text) && `A message without a handle is found only among the first ${count(SEARCHED)} of its queue.`,
     ]),
-    results('Messages', 'with this unique key', messages, [
+    results('Messages', 'with this unique key or ID', messages, [
       ['Message', 'message', each => h('a', { href: each.href }, text)],
       ['Queue', 'name', each => each.queue],
       ['Tenant', 'name', each => each.tenant],
-      [
-        'State',
-        'name',
-        each =>
-          each.state
-            .replace(/^.*_STATE_/, '')
-            .replaceAll('_', ' ')
-            .toLowerCase(),
-      ],
+      ['State', 'name', stateText],
     ]),
     results('Tenants', 'whose names begin with this text', tenants, [
       ['Tenant', '', each => h('a', { href: linkTo(each) }, each.tenant)],
@@ -105,15 +97,17 @@ async function messagesIn(queue, uniqueKey, tenant) {
   const { messages } = await peek({ queue, uniqueKey }, { wanted: RESULTS, pages: 100 });
   const found = messages.map(each => ({
     queue,
+    id: each.message.id,
     tenant: each.message.metadata.tenant,
     state: each.state,
     href: linkToMessage(queue, each),
   }));
-  // The outcome of a message that has ended can only be found with its tenant.
+  // By key, the outcome of a message that has ended can only be found with its tenant.
   for (const each of new Set([tenant, undefined])) {
     const target = { queue, tenant: each };
-    const status = await lookup(target, uniqueKey);
-    if (hasEnded(status)) found.push({ ...target, state: status.state, href: linkTo(target, 'results', uniqueKey) });
+    const { messageId: id, state } = await lookup(target, uniqueKey);
+    if (id && !found.some(other => other.id === id))
+      found.push({ ...target, id, state, href: linkTo(target, 'results', uniqueKey) });
   }
   return found;
 }

@@ -21,6 +21,13 @@ const pathOf = ({ name }) => name.replace(/_(.)/g, (_, letter) => letter.toUpper
 
 const optionOf = ({ name }) => '--' + name.replace(/^per_|_ms$/, '').replace(/[._]/g, '-');
 
+const DURATION_HINTS = {
+  duration: 'a duration such as 500ms, 30s or 2h',
+  durations: 'a list of durations such as 1s, 10s, 1m',
+};
+
+const durationText = ms => (number(ms) ? exactDuration(ms) : '0');
+
 /** Returns the value of a setting in one layer, as the command line accepts it; undefined if it is not set. */
 function textOf(setting, layer) {
   const value = pathOf(setting).reduce((part, field) => part?.[field], layer);
@@ -28,13 +35,15 @@ function textOf(setting, layer) {
     return Object.entries(value)
       .map(pair => pair.join('='))
       .join(', ');
-  return setting.type === 'duration' && number(value) ? exactDuration(value) : value?.toString();
+  if (setting.type in DURATION_HINTS && value != null) return [value].flat().map(durationText).join(', ');
+  return value?.toString();
 }
 
 /** Returns a layer with only this setting. The broker checks the value. */
 function layerOf(setting, text) {
-  let value = setting.type === 'list' ? text.split(',').map(each => each.trim()) : text;
-  if (setting.type === 'duration' && text !== '0') value = millis(setting.name, text);
+  const parse = part => (setting.type in DURATION_HINTS && part !== '0' ? millis(setting.name, part) : part);
+  const isList = ['list', 'durations'].includes(setting.type);
+  const value = isList ? text.split(',').map(each => parse(each.trim())) : parse(text);
   return pathOf(setting).reduceRight((part, field) => ({ [field]: part }), value);
 }
 
@@ -72,7 +81,7 @@ const change = ({ target, effective }, setting) =>
         label: setting.name,
         value: textOf(setting, effective),
         required: true,
-        hint: setting.type === 'duration' ? 'a duration such as 500ms, 30s or 2h' : setting.expected,
+        hint: DURATION_HINTS[setting.type] ?? setting.expected,
       },
     ],
     command: ({ value }) => `${commandFor(target, 'set')} ${optionOf(setting)}=${argument(value)}`,

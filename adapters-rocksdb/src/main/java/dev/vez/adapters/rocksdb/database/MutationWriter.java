@@ -27,7 +27,7 @@ public final class MutationWriter {
           RecordKey.Type.QUEUE,
           RecordKey.Type.DIGEST,
           RecordKey.Type.KEY_DEADLINE,
-          RecordKey.Type.DECLARED_SCHEDULES);
+          RecordKey.Type.SCHEDULES);
 
   /** Record types with many records per queue. Their keys begin with the queue ID. */
   private static final List<RecordKey.Type> MANY_PER_QUEUE =
@@ -40,6 +40,7 @@ public final class MutationWriter {
           RecordKey.Type.LANE_MESSAGE,
           RecordKey.Type.LANE_TIMER,
           RecordKey.Type.UNIQUE_KEY,
+          RecordKey.Type.JOB,
           RecordKey.Type.PAYLOAD,
           RecordKey.Type.FAILURE,
           RecordKey.Type.IDEMPOTENCY_KEY,

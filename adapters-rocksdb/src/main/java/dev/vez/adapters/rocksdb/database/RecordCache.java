@@ -2,18 +2,17 @@ package dev.vez.adapters.rocksdb.database;
 
 import dev.vez.adapters.rocksdb.format.DamagedRowException;
 import dev.vez.domain.id.MessagePosition;
-import dev.vez.domain.id.QueueId;
+import dev.vez.domain.record.JobDetails;
+import dev.vez.domain.record.JobRecord;
 import dev.vez.domain.record.LaneMessageRecord;
 import dev.vez.domain.record.LaneRecord;
 import dev.vez.domain.record.Mutation;
 import dev.vez.domain.record.RecordKey;
+import dev.vez.domain.record.RecordKey.OfJob;
 import dev.vez.domain.record.RecordKey.OfLane;
 import dev.vez.domain.record.RecordKey.OfLaneMessage;
 import dev.vez.domain.record.RecordKey.OfLanes;
-import dev.vez.domain.record.RecordKey.OfUniqueKey;
 import dev.vez.domain.record.StateRecord;
-import dev.vez.domain.record.UniqueKeyRecord;
-import dev.vez.domain.record.UniqueKeyState;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -25,14 +24,14 @@ import org.rocksdb.RocksDBException;
 
 /**
  * A write-through cache of the records that a job needs both at its delivery and at its ack: its
- * lane and its unique key. It also reads the messages of a lane ahead, because lanes take turns, so
+ * lane and its own record. It also reads the messages of a lane ahead, because lanes take turns, so
  * each job would open an iterator for a single row. Evicts in FIFO order, and holds a few MiB at
  * most. Used only by the thread that applies the group's entries.
  */
 public final class RecordCache {
 
   private static final int LANES_MAX = 256;
-  private static final int UNIQUE_KEYS_MAX = 2_048;
+  private static final int JOBS_MAX = 2_048;
   private static final int READ_AHEAD_MAX = 16;
 
   /** Messages with more shared limits are too large to be cached. */
@@ -68,25 +67,23 @@ public final class RecordCache {
   private final RowReader rows;
   private final SequencedMap<OfLane, CachedLane> lanes = new LinkedHashMap<>();
 
-  /** Only keys without a state, because progress can be large. */
-  private final SequencedMap<OfUniqueKey, UniqueKeyRecord> uniqueKeys = new LinkedHashMap<>();
+  /** Only records without details, because progress can be large. */
+  private final SequencedMap<OfJob, JobRecord> jobs = new LinkedHashMap<>();
 
   public RecordCache(RowReader rows) {
     this.rows = rows;
   }
 
-  /** Like {@link RowReader#uniqueKey}. */
-  public Optional<UniqueKeyRecord> uniqueKey(QueueId queue, String uniqueKey)
-      throws RocksDBException, DamagedRowException {
-    var key = new OfUniqueKey(queue, uniqueKey);
-    UniqueKeyRecord cached = uniqueKeys.get(key);
+  /** Like {@link RowReader#job}. */
+  public Optional<JobRecord> job(OfJob key) throws RocksDBException, DamagedRowException {
+    JobRecord cached = jobs.get(key);
     if (cached != null) {
       return Optional.of(cached);
     }
-    Optional<UniqueKeyRecord> stored = rows.uniqueKey(queue, uniqueKey);
+    Optional<JobRecord> stored = rows.job(key);
     stored
-        .filter(record -> record.state().equals(UniqueKeyState.NONE))
-        .ifPresent(record -> put(uniqueKeys, key, record, UNIQUE_KEYS_MAX));
+        .filter(record -> record.details().equals(JobDetails.NONE))
+        .ifPresent(record -> put(jobs, key, record, JOBS_MAX));
     return stored;
   }
 
@@ -143,15 +140,15 @@ public final class RecordCache {
       case Mutation.Put(var record, var _) -> onPut(record);
       case Mutation.Remove(var key) -> onRemove(key);
       case Mutation.RemoveQueue _ -> {
-        uniqueKeys.clear();
+        jobs.clear();
         lanes.clear();
       }
     }
   }
 
   private void onPut(StateRecord record) {
-    if (record instanceof UniqueKeyRecord) {
-      uniqueKeys.remove(record.key());
+    if (record instanceof JobRecord) {
+      jobs.remove(record.key());
     } else if (record instanceof LaneRecord changed) {
       CachedLane lane = lanes.get(changed.key());
       if (lane != null) {
@@ -166,8 +163,8 @@ public final class RecordCache {
   }
 
   private void onRemove(RecordKey key) {
-    if (key instanceof OfUniqueKey) {
-      uniqueKeys.remove(key);
+    if (key instanceof OfJob) {
+      jobs.remove(key);
     } else if (key instanceof OfLane) {
       lanes.remove(key);
     } else if (key instanceof OfLaneMessage removed) {

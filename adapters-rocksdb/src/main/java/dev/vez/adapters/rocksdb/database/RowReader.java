@@ -10,16 +10,17 @@ import dev.vez.domain.id.MessagePosition;
 import dev.vez.domain.id.QueueId;
 import dev.vez.domain.message.Bytes;
 import dev.vez.domain.message.FailureHistory;
-import dev.vez.domain.record.DeclaredSchedulesRecord;
 import dev.vez.domain.record.DelayedMessageRecord;
 import dev.vez.domain.record.FailureHistoryRecord;
 import dev.vez.domain.record.FlowRecord;
 import dev.vez.domain.record.GroupRecord;
 import dev.vez.domain.record.IdempotencyKeyCheckRecord;
 import dev.vez.domain.record.IdempotencyKeyRecord;
+import dev.vez.domain.record.JobRecord;
 import dev.vez.domain.record.LaneRecord;
 import dev.vez.domain.record.MessageRecord;
 import dev.vez.domain.record.RecordKey;
+import dev.vez.domain.record.SchedulesRecord;
 import dev.vez.domain.record.StateRecord;
 import dev.vez.domain.record.UniqueKeyRecord;
 import java.nio.BufferUnderflowException;
@@ -153,11 +154,16 @@ public final class RowReader implements AutoCloseable {
         KeyCodec.ofText(RecordKey.Type.UNIQUE_KEY, queue, uniqueKey));
   }
 
-  /** The declared schedules of a queue; empty if it has none. */
-  public Optional<DeclaredSchedulesRecord> declaredSchedules(QueueId queue)
+  /** The record of a tracked job; empty if there is none. */
+  public Optional<JobRecord> job(RecordKey.OfJob key) throws RocksDBException, DamagedRowException {
+    return find(JobRecord.class, key.type(), KeyCodec.of(key));
+  }
+
+  /** What a queue remembers about its schedules; empty for nothing. */
+  public Optional<SchedulesRecord> schedules(QueueId queue)
       throws RocksDBException, DamagedRowException {
-    var key = new RecordKey.OfDeclaredSchedules(queue);
-    return find(DeclaredSchedulesRecord.class, key.type(), KeyCodec.of(key));
+    var key = new RecordKey.OfSchedules(queue);
+    return find(SchedulesRecord.class, key.type(), KeyCodec.of(key));
   }
 
   /** The log index at which the last erasure ended, 0 if there was none. Thread-safe. */

@@ -15,9 +15,9 @@ public enum ColumnFamily {
   /** Payloads and failed attempts. Read by key. */
   PAYLOADS("payloads", 4, 8),
   /**
-   * Idempotency keys, the times of their checks, and unique keys. Looked up by key, mostly without
-   * a match, and deleted when they are no longer needed. Separate from payloads, because
-   * compactions would otherwise rewrite those as well.
+   * Idempotency keys, the times of their checks, unique keys and tracked jobs. Looked up by key,
+   * mostly without a match, and deleted when they are no longer needed. Separate from payloads,
+   * because compactions would otherwise rewrite those as well.
    */
   KEYS("keys", 16, 12),
   /** Leases. Short-lived, read only during recovery. */
@@ -76,13 +76,13 @@ public enum ColumnFamily {
       case FLOW, SHARED_LIMIT, LANE -> FLOWS;
       case MESSAGE, DELAYED, LANE_MESSAGE, LANE_TIMER -> MESSAGES;
       case PAYLOAD, FAILURE -> PAYLOADS;
-      case IDEMPOTENCY_KEY, KEY_CHECK, UNIQUE_KEY -> KEYS;
+      case IDEMPOTENCY_KEY, KEY_CHECK, UNIQUE_KEY, JOB -> KEYS;
       case LEASE -> LEASES;
       case GROUP,
           QUEUE,
           CONSUMER,
           KEY_DEADLINE,
-          DECLARED_SCHEDULES,
+          SCHEDULES,
           TENANT_SETTINGS,
           DIGEST,
           CATALOGUE,

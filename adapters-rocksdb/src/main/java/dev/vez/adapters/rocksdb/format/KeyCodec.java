@@ -3,6 +3,7 @@ package dev.vez.adapters.rocksdb.format;
 import dev.vez.domain.config.Target;
 import dev.vez.domain.id.ConsumerId;
 import dev.vez.domain.id.LeaseId;
+import dev.vez.domain.id.MessageId;
 import dev.vez.domain.id.MessagePosition;
 import dev.vez.domain.id.QueueId;
 import dev.vez.domain.record.RecordKey;
@@ -83,8 +84,9 @@ public final class KeyCodec {
           OfConsumer(_, _),
           OfDigest(_),
           OfFailure(_, _),
+          RecordKey.OfJob(_, _),
           OfKeyDeadline(_),
-          RecordKey.OfDeclaredSchedules(_),
+          RecordKey.OfSchedules(_),
           OfMember(_) ->
           NUMBERS_BYTES_MAX;
     };
@@ -132,6 +134,10 @@ public final class KeyCodec {
         putFlow(queue, tenant, target);
         OrderedText.put(lane, target.putLong(micros));
       }
+      case RecordKey.OfJob(var queue, var id) -> {
+        put(queue, target);
+        target.putLong(id.high()).putLong(id.low());
+      }
       case OfUniqueKey(var queue, var name) -> {
         put(queue, target);
         OrderedText.put(name, target);
@@ -150,7 +156,7 @@ public final class KeyCodec {
         OrderedText.put(used, target);
       }
       case OfKeyDeadline(var queue) -> put(queue, target);
-      case RecordKey.OfDeclaredSchedules(var queue) -> put(queue, target);
+      case RecordKey.OfSchedules(var queue) -> put(queue, target);
       case OfTenantSettings(var queue, var tenant) -> putFlow(queue, tenant, target);
       case OfCatalogue(var name) -> OrderedText.put(name, target);
       case OfSettings(var of) -> {
@@ -192,12 +198,14 @@ public final class KeyCodec {
       case LANE_TIMER ->
           new OfLaneTimer(
               queueId(source), OrderedText.get(source), source.getLong(), OrderedText.get(source));
+      case JOB ->
+          new RecordKey.OfJob(queueId(source), new MessageId(source.getLong(), source.getLong()));
       case UNIQUE_KEY -> new OfUniqueKey(queueId(source), OrderedText.get(source));
       case FAILURE -> new OfFailure(queueId(source), place(source));
       case IDEMPOTENCY_KEY -> new OfIdempotencyKey(queueId(source), OrderedText.get(source));
       case KEY_CHECK -> new OfKeyCheck(queueId(source), source.getLong(), OrderedText.get(source));
       case KEY_DEADLINE -> new OfKeyDeadline(queueId(source));
-      case DECLARED_SCHEDULES -> new RecordKey.OfDeclaredSchedules(queueId(source));
+      case SCHEDULES -> new RecordKey.OfSchedules(queueId(source));
       case TENANT_SETTINGS -> new OfTenantSettings(queueId(source), OrderedText.get(source));
       case CATALOGUE -> new OfCatalogue(OrderedText.get(source));
       case SETTINGS -> new OfSettings(new Target(OrderedText.get(source), OrderedText.get(source)));

@@ -3,12 +3,14 @@ package dev.vez.adapters.rocksdb.salvage;
 import dev.vez.adapters.rocksdb.database.Database;
 import dev.vez.adapters.rocksdb.database.FailureClassifier;
 import dev.vez.adapters.rocksdb.database.MutationWriter;
+import dev.vez.adapters.rocksdb.database.RowReader;
 import dev.vez.adapters.rocksdb.format.ColumnFamily;
 import dev.vez.adapters.rocksdb.format.DamagedRowException;
 import dev.vez.adapters.rocksdb.format.KeyCodec;
 import dev.vez.adapters.rocksdb.format.StoreHeader;
 import dev.vez.domain.codec.RecordCodec;
 import dev.vez.domain.hash.Digest;
+import dev.vez.domain.id.MessageId;
 import dev.vez.domain.id.MessagePosition;
 import dev.vez.domain.id.QueueId;
 import dev.vez.domain.id.RingPosition;
@@ -17,6 +19,7 @@ import dev.vez.domain.message.DelayedCounts;
 import dev.vez.domain.message.MessageMetadata;
 import dev.vez.domain.message.Place;
 import dev.vez.domain.message.RowKind;
+import dev.vez.domain.message.Tracking;
 import dev.vez.domain.record.CatalogueRecord;
 import dev.vez.domain.record.DelayedMessageRecord;
 import dev.vez.domain.record.DigestRecord;
@@ -25,6 +28,8 @@ import dev.vez.domain.record.FlowRecord;
 import dev.vez.domain.record.IdempotencyKeyCheckRecord;
 import dev.vez.domain.record.IdempotencyKeyDeadlineRecord;
 import dev.vez.domain.record.IdempotencyKeyRecord;
+import dev.vez.domain.record.JobDetails;
+import dev.vez.domain.record.JobRecord;
 import dev.vez.domain.record.LaneCounts;
 import dev.vez.domain.record.LaneMessageRecord;
 import dev.vez.domain.record.LaneRecord;
@@ -34,9 +39,9 @@ import dev.vez.domain.record.MessageRecord;
 import dev.vez.domain.record.Mutation;
 import dev.vez.domain.record.PayloadRecord;
 import dev.vez.domain.record.RecordKey;
+import dev.vez.domain.record.SchedulesRecord;
 import dev.vez.domain.record.StateRecord;
 import dev.vez.domain.record.UniqueKeyRecord;
-import dev.vez.domain.record.UniqueKeyState;
 import dev.vez.ports.storage.AppliedPosition;
 import dev.vez.ports.storage.DamagedStoreException;
 import dev.vez.ports.storage.StoreException;
@@ -125,6 +130,7 @@ public final class StoreSalvage {
     private long leased;
     private long pausedUntilMicros;
     private long requestedUntilMicros;
+    private @Nullable MessageId pausedBy;
     private LaneRecord.@Nullable Tokens tokens;
   }
 
@@ -174,7 +180,7 @@ public final class StoreSalvage {
         }
       }
       reader.scan(RecordKey.Type.CONSUMER, this::copyRecord);
-      if (!reader.scan(RecordKey.Type.DECLARED_SCHEDULES, this::copyRecord)) {
+      if (!reader.scan(RecordKey.Type.SCHEDULES, this::copyDeclarations)) {
         losses.accept("Lost the record of which schedules are declared: declare them again");
       }
       boolean isComplete = !hasMissingFiles;
@@ -215,6 +221,21 @@ public final class StoreSalvage {
     }
   }
 
+  /**
+   * No declaration stays current, so that the next renewal restores the schedules that are lost.
+   */
+  private void copyDeclarations(StateRecord record) {
+    var old = (SchedulesRecord) record;
+    copyRecord(
+        new SchedulesRecord(
+            old.queue(),
+            old.uniqueKeys(),
+            old.declarations(),
+            /* current= */ 0,
+            old.renewedMicros(),
+            old.pausedKeys()));
+  }
+
   private void copyMessage(DamagedReader reader, StateRecord record) {
     switch (record) {
       case LeaseRecord lease -> {
@@ -224,35 +245,37 @@ public final class StoreSalvage {
           if (lease.message().lane().isActive()) {
             flow(lease.queue(), lease.tenant()).lane(lease.message()).leased++;
           }
-          if (!lease.isLast()) {
-            writeUniqueKey(
-                reader,
-                lease.queue(),
-                lease.tenant(),
-                Place.pendingOf(lease.message()),
-                lease.position(),
-                lease.message());
-          }
+          writeJob(
+              reader,
+              lease.queue(),
+              lease.tenant(),
+              Place.pendingOf(lease.message()),
+              lease.position(),
+              lease.message());
         }
       }
       case DelayedMessageRecord delayed -> {
         if (copyContent(reader, delayed.queue(), delayed.tenant(), delayed.message())) {
           write(delayed);
           flow(delayed.queue(), delayed.tenant()).addDelayed(delayed.place(), delayed.message());
-          writeUniqueKey(
+          writeJob(
               reader,
               delayed.queue(),
               delayed.tenant(),
               delayed.place(),
               delayed.position(),
               delayed.message());
+        } else if (delayed.kind() == RowKind.FOLLOW_UP
+            && reported.contains(
+                new RecordKey.OfPayload(delayed.queue(), delayed.message().published()))) {
+          losses.accept("That was the follow-up of a batch, so the batch's members are cancelled");
         }
       }
       case LaneMessageRecord(var queue, var tenant, var message) -> {
         if (copyContent(reader, queue, tenant, message)) {
           write(record);
           flow(queue, tenant).lane(message).waiting++;
-          writeUniqueKey(
+          writeJob(
               reader, queue, tenant, Place.pendingOf(message), message.lane().position(), message);
         }
       }
@@ -263,7 +286,7 @@ public final class StoreSalvage {
         if (copyContent(reader, pending.queue(), pending.tenant(), pending.message())) {
           write(pending);
           flow(pending.queue(), pending.tenant()).addPending(pending);
-          writeUniqueKey(
+          writeJob(
               reader,
               pending.queue(),
               pending.tenant(),
@@ -276,47 +299,78 @@ public final class StoreSalvage {
     }
   }
 
-  private void writeUniqueKey(
+  private void writeJob(
       DamagedReader reader,
       QueueId queue,
       String tenant,
       Place place,
       MessagePosition position,
       MessageMetadata message) {
-    String uniqueKey = message.traits().uniqueKey();
-    if (!uniqueKey.isEmpty()) {
-      UniqueKeyState state = stateOf(reader, queue, place, message);
-      write(new UniqueKeyRecord(queue, uniqueKey, message.id(), tenant, place, position, state));
+    Tracking tracking = message.traits().tracking();
+    if (tracking != null) {
+      JobDetails details = detailsOf(reader, queue, place, message);
+      write(new JobRecord(queue, message.id(), tracking.owner(), tenant, place, position, details));
+      writeKey(reader, queue, place, message);
     }
   }
 
-  private UniqueKeyState stateOf(
-      DamagedReader reader, QueueId queue, Place place, MessageMetadata message) {
+  /**
+   * Several jobs can have a key. Its record says which is the newest. If that record is damaged, or
+   * that job is lost, the key leads to the unfinished job that was copied last. Leases come first.
+   */
+  private void writeKey(DamagedReader reader, QueueId queue, Place place, MessageMetadata message) {
+    String uniqueKey = message.traits().uniqueKey();
+    if (uniqueKey.isEmpty()) {
+      return;
+    }
+    var record = new UniqueKeyRecord(queue, uniqueKey, message.id());
+    StateRecord original = readIfIntact(reader, record.key());
+    if (place.kind().hasEnded() && !record.equals(original)) {
+      return;
+    }
+    UniqueKeyRecord copied;
     try {
-      byte[] key = KeyCodec.ofText(RecordKey.Type.UNIQUE_KEY, queue, message.traits().uniqueKey());
-      if (reader.read(RecordKey.Type.UNIQUE_KEY, key).orElse(null)
-              instanceof UniqueKeyRecord uniqueKey
-          && uniqueKey.message().equals(message.id())) {
-        return uniqueKey.state();
-      }
-    } catch (DamagedRowException e) {
-      // The state is lost.
-    } catch (RocksDBException e) {
+      copied = new RowReader(target).uniqueKey(queue, uniqueKey).orElse(null);
+    } catch (RocksDBException | DamagedRowException e) {
       throw FailureClassifier.of("A unique key could not be read", e);
+    }
+    if (copied != null && copied.equals(original)) {
+      return;
+    } else if (copied != null) {
+      sums.merge(queue, codec.hash(copied), Digest::minus);
+    }
+    write(record);
+  }
+
+  private static @Nullable StateRecord readIfIntact(DamagedReader reader, RecordKey key) {
+    try {
+      return reader.read(key.type(), KeyCodec.of(key)).orElse(null);
+    } catch (DamagedRowException e) {
+      return null;
+    } catch (RocksDBException e) {
+      throw FailureClassifier.of("A record could not be read", e);
+    }
+  }
+
+  private JobDetails detailsOf(
+      DamagedReader reader, QueueId queue, Place place, MessageMetadata message) {
+    if (readIfIntact(reader, new RecordKey.OfJob(queue, message.id())) instanceof JobRecord job
+        && job.place().kind() == place.kind()) {
+      return job.details();
     }
     if (place.kind() == RowKind.SCHEDULE) {
       losses.accept(
-          "Lost the rule of schedule %s of queue %s: publish the schedule again"
+          "Lost the rule of schedule %s of queue %s: publish or declare the schedule again"
               .formatted(message.id(), queues.get(queue)));
     }
-    // A batch whose counts are lost must time out, because its follow-up must not start early.
+    // If the counts of a batch are lost, its follow-up must not start early. An operator releases
+    // it.
     return place.kind() == RowKind.FOLLOW_UP
-        ? new UniqueKeyState.Batch(
-            new BatchCounts(Integer.MAX_VALUE, 0, 0, 0),
-            /* isClosed= */ true,
-            /* isCancelled= */ false,
-            /* progressMicros= */ 0)
-        : UniqueKeyState.NONE;
+        ? JobDetails.Batch.opened(
+                message.traits().cancelledWith(), /* timeoutMillis= */ 0, /* nowMicros= */ 0)
+            .plus(new BatchCounts(Integer.MAX_VALUE, 0, 0, 0), /* nowMicros= */ 0)
+            .closedAt(0)
+        : JobDetails.NONE;
   }
 
   /**
@@ -385,7 +439,8 @@ public final class StoreSalvage {
               /* keptUntilMicros= */ 0,
               limits.requestedUntilMicros(),
               limits.dedupKeys(),
-              limits.hasBoundSchedules());
+              limits.hasBoundSchedules(),
+              limits.pausedBy());
     }
   }
 
@@ -396,6 +451,7 @@ public final class StoreSalvage {
       Lane lane = flow(old.queue(), old.tenant()).lane(old.lane());
       lane.pausedUntilMicros = old.pausedUntilMicros();
       lane.requestedUntilMicros = old.requestedUntilMicros();
+      lane.pausedBy = old.pausedBy();
       lane.tokens = old.tokens();
     }
   }
@@ -495,7 +551,8 @@ public final class StoreSalvage {
               lane.pausedUntilMicros,
               lane.tokens,
               /* timerMicros= */ 1,
-              lane.requestedUntilMicros));
+              lane.requestedUntilMicros,
+              lane.pausedBy));
       write(new LaneTimerRecord(queue, tenant, 1, each.getKey()));
       counts = counts.plus(1, lane.waiting).withTimersFrom(1);
     }

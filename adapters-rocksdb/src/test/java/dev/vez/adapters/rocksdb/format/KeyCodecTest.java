@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.vez.domain.config.Target;
 import dev.vez.domain.id.ConsumerId;
 import dev.vez.domain.id.LeaseId;
+import dev.vez.domain.id.MessageId;
 import dev.vez.domain.id.MessagePosition;
 import dev.vez.domain.id.QueueId;
 import dev.vez.domain.record.RecordKey;
@@ -116,6 +117,7 @@ class KeyCodecTest {
             "1e00000000000000030000000175666f626f752e3600",
             "200000000000000003000000016a6f77706a64662e3200",
             "21000000000000000300000001",
+            "2200000000000000030000000100000000000000870000000000000088",
             "2800000000000000030000000175666f626f752e3231006d626f662e3200",
             "2900000000000000030000000175666f626f752e3231006d626f662e320000000000000001a0000001a1",
             "2a00000000000000030000000175666f626f752e32310000000000000001a26d626f662e3200",
@@ -148,7 +150,10 @@ class KeyCodecTest {
     keys.add(new OfIdempotencyKey(queue, "c"));
     keys.add(new OfKeyCheck(queue, 1, "c"));
     keys.add(new OfKeyDeadline(queue));
-    keys.add(new RecordKey.OfDeclaredSchedules(queue));
+    keys.add(new RecordKey.OfJob(queue, new MessageId(1, 1)));
+    // IDs are unsigned.
+    keys.add(new RecordKey.OfJob(new QueueId(9, 9), new MessageId(-index, -ordinal)));
+    keys.add(new RecordKey.OfSchedules(queue));
     keys.add(new OfTenantSettings(queue, "c"));
     if (ordinal == 0) {
       keys.add(new OfKeyCheck(new QueueId(9, 9), index, "c"));

@@ -2,6 +2,7 @@ package dev.vez.client.internal;
 
 import com.google.protobuf.ByteString;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.regex.Pattern;
@@ -20,6 +21,7 @@ public final class Arguments {
 
   private static final Pattern TYPE_NAME = Pattern.compile("[^\\p{Z}\\p{Cc}\\[\\]]+");
   private static final int LIMIT_NAME_MAX = 256;
+  private static final int RETRY_DELAYS_MAX = 16;
 
   private Arguments() {}
 
@@ -106,6 +108,17 @@ public final class Arguments {
       throw new IllegalArgumentException(
           name + " must be from zero to " + maxText + ", but is " + duration);
     }
+  }
+
+  /** Returns the retry delays of a queue or a job type in milliseconds. */
+  public static List<Long> retryDelays(String name, List<Duration> delays) {
+    if (delays.isEmpty() || delays.size() > RETRY_DELAYS_MAX) {
+      throw new IllegalArgumentException(
+          "%s must have 1 to %d delays, but has %d. To retry at once, use a delay of zero"
+              .formatted(name, RETRY_DELAYS_MAX, delays.size()));
+    }
+    delays.forEach(each -> upTo(name, each, Duration.ofDays(7), "7 days"));
+    return delays.stream().map(Arguments::millis).toList();
   }
 
   /** Checks that a duration is greater than zero. */

@@ -93,7 +93,9 @@ public final class Coercions {
       throw new Inexact("must be a finite number");
     } else if (received.equals(echo) || received.equals(JsonTree.NULL)) {
       return;
-    } else if (received instanceof Literal literal && literal.isNumber() && value instanceof Number number) {
+    } else if (received instanceof Literal literal
+        && literal.isNumber()
+        && value instanceof Number number) {
       if (!isExact(new BigDecimal(literal.text()), number)) {
         throw new Inexact("does not fit into " + value.getClass().getSimpleName());
       }
@@ -136,7 +138,9 @@ public final class Coercions {
         }
         part = Fields.read(property.field(), value);
         boolean isAbsent =
-            given == null ? requiresPrimitives && value instanceof Record : given.equals(JsonTree.NULL);
+            given == null
+                ? requiresPrimitives && value instanceof Record
+                : given.equals(JsonTree.NULL);
         if (isAbsent && property.field().getType().isPrimitive()) {
           throw new Inexact("is missing or null. If it is optional, use a @Nullable wrapper type")
               .within(key);
@@ -204,7 +208,9 @@ public final class Coercions {
   }
 
   private static String kindOf(Object scalar) {
-    return scalar instanceof Literal literal ? (literal.isNumber() ? "number" : "boolean") : "string";
+    return scalar instanceof Literal literal
+        ? (literal.isNumber() ? "number" : "boolean")
+        : "string";
   }
 
   private static Map<String, Property> propertiesOf(Class<?> type) {

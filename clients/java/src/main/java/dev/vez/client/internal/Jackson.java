@@ -72,7 +72,9 @@ public final class Jackson {
       builder
           .getClass()
           .getMethod(
-              "configure", Class.forName("tools.jackson.databind.cfg.DatatypeFeature"), boolean.class)
+              "configure",
+              Class.forName("tools.jackson.databind.cfg.DatatypeFeature"),
+              boolean.class)
           .invoke(builder, times.getField(ADJUST_TO_UTC).get(null), false);
       return builder.getClass().getMethod("build").invoke(builder);
     } catch (ClassNotFoundException noJackson3) {
@@ -83,7 +85,8 @@ public final class Jackson {
       // As in Jackson 3. Otherwise, a producer that adds a field would cause dead letters.
       type.getMethod("disable", feature)
           .invoke(instance, feature.getField("FAIL_ON_UNKNOWN_PROPERTIES").get(null));
-      type.getMethod("disable", feature).invoke(instance, feature.getField(ADJUST_TO_UTC).get(null));
+      type.getMethod("disable", feature)
+          .invoke(instance, feature.getField(ADJUST_TO_UTC).get(null));
       Class<?> writing = Class.forName("com.fasterxml.jackson.databind.SerializationFeature");
       type.getMethod("disable", writing)
           .invoke(instance, writing.getField("WRITE_DATES_AS_TIMESTAMPS").get(null));

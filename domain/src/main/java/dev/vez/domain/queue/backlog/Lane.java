@@ -2,6 +2,7 @@ package dev.vez.domain.queue.backlog;
 
 import dev.vez.domain.config.Setting;
 import dev.vez.domain.hash.Digest;
+import dev.vez.domain.id.MessageId;
 import dev.vez.domain.id.MessagePosition;
 import dev.vez.domain.message.MessageMetadata;
 import dev.vez.domain.queue.state.Flow;
@@ -29,6 +30,7 @@ final class Lane {
   private long leased;
   private long pausedUntilMicros;
   private long requestedUntilMicros;
+  private @Nullable MessageId pausedBy;
   private LaneRecord.@Nullable Tokens tokens;
   private LaneRecord.@Nullable Front front;
 
@@ -47,6 +49,7 @@ final class Lane {
     leased = before.leased();
     pausedUntilMicros = before.pausedUntilMicros();
     requestedUntilMicros = before.requestedUntilMicros();
+    pausedBy = before.pausedBy();
     tokens = before.tokens();
     front = before.front();
   }
@@ -126,12 +129,15 @@ final class Lane {
   /** Delivers nothing until this log time. Never shortens a pause. */
   void pauseUntil(long micros) {
     requestedUntilMicros = Math.max(requestedUntilMicros, micros);
-    pauseForRetry(micros);
+    pausedUntilMicros = Math.max(pausedUntilMicros, micros);
   }
 
   /** Like {@link #pauseUntil}, but {@link #endRetryPause} reverts it. */
-  void pauseForRetry(long micros) {
-    pausedUntilMicros = Math.max(pausedUntilMicros, micros);
+  void pauseForRetry(long micros, MessageId message) {
+    if (micros > pausedUntilMicros) {
+      pausedUntilMicros = micros;
+      pausedBy = message;
+    }
   }
 
   void endPause() {
@@ -150,6 +156,18 @@ final class Lane {
 
   boolean hasRetryPause() {
     return pausedUntilMicros > Math.max(requestedUntilMicros, group.logTimeMicros());
+  }
+
+  boolean isPausedBy(MessageId message) {
+    return message.equals(pausedBy) && hasRetryPause();
+  }
+
+  /** Returns its first message if that is a batch member for whose retry it waits; else null. */
+  @Nullable MessageMetadata awaitedMember() {
+    MessageMetadata first = hasRetryPause() && waiting.size() > 0 ? waiting.peekFirst() : null;
+    return first != null && first.traits().cancelledWith() != null && isPausedBy(first.id())
+        ? first
+        : null;
   }
 
   void endRetryPause() {
@@ -236,6 +254,12 @@ final class Lane {
       micros = recoveredAtMicros();
     } else if (front == null && waiting.size() > 0 && hasSlot()) {
       micros = opensAtMicros(now);
+      if (awaitedMember() != null) {
+        micros =
+            Math.min(
+                micros,
+                before.timerMicros() > now ? before.timerMicros() : Lanes.recheckMicros(flow));
+      }
     }
     return micros > now ? micros : 0;
   }
@@ -283,7 +307,8 @@ final class Lane {
             pausedUntilMicros > group.logTimeMicros() ? pausedUntilMicros : 0,
             tokens,
             timerMicros,
-            requestedUntilMicros > group.logTimeMicros() ? requestedUntilMicros : 0);
+            requestedUntilMicros > group.logTimeMicros() ? requestedUntilMicros : 0,
+            hasRetryPause() ? pausedBy : null);
     if (!after.equals(before)) {
       group.changes.replace(
           queue.sum, isStored ? group.changes.hashOf(before) : Digest.ZERO, after);

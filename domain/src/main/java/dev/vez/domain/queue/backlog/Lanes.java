@@ -7,6 +7,7 @@ import dev.vez.domain.config.Settings;
 import dev.vez.domain.id.MessagePosition;
 import dev.vez.domain.message.LaneRef;
 import dev.vez.domain.message.MessageMetadata;
+import dev.vez.domain.message.MessageTraits;
 import dev.vez.domain.queue.state.CachedMessage;
 import dev.vez.domain.queue.state.Flow;
 import dev.vez.domain.queue.state.GroupState;
@@ -21,6 +22,7 @@ import dev.vez.domain.record.SharedLimitRecord;
 import dev.vez.domain.statemachine.EntryTable;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -36,6 +38,9 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Lanes {
   private record LaneOf(Flow flow, String name) {}
+
+  private static final long RECHECK_MICROS = 2_000_000;
+  private static final long RECHECK_MICROS_PER_PEER = 2_000;
 
   private final GroupState group;
   private final Backlog backlog;
@@ -124,8 +129,8 @@ public final class Lanes {
 
   /** Counts a new lease, whose message was the first of its flow. */
   public void delivered(Lease lease) {
-    if (lease.message.lane().isActive()) {
-      Lane lane = change(lease.flow, lease.message.lane().name());
+    if (lease.message().lane().isActive()) {
+      Lane lane = change(lease.flow, lease.message().lane().name());
       lane.addLease();
       leave(lane);
     }
@@ -133,42 +138,56 @@ public final class Lanes {
 
   /** Frees the slot of a lease in its lane. */
   public void release(Lease lease) {
-    if (lease.message.lane().isActive()) {
-      change(lease.flow, lease.message.lane().name()).removeLease();
+    if (lease.message().lane().isActive()) {
+      change(lease.flow, lease.message().lane().name()).removeLease();
     }
   }
 
   /** Pauses the lane of a lease, or its flow if it has no lane. Never shortens a pause. */
   public void pauseLaneOrFlow(Lease lease, long untilMicros) {
-    if (lease.message.lane().isActive()) {
-      change(lease.flow, lease.message.lane().name()).pauseUntil(untilMicros);
+    if (lease.message().lane().isActive()) {
+      change(lease.flow, lease.message().lane().name()).pauseUntil(untilMicros);
     } else {
       lease.flow.limits.pauseUntil(untilMicros);
     }
   }
 
-  /** Pauses the lane or flow of a failed message until its next attempt, to keep the order. */
-  public void pauseForRetry(Lease lease, long untilMicros) {
-    if (lease.message.lane().isActive()) {
-      change(lease.flow, lease.message.lane().name()).pauseForRetry(untilMicros);
+  /** Pauses the lane or flow of a message until its next attempt, to keep the order. */
+  public void pauseForRetry(Flow flow, MessageMetadata message, long untilMicros) {
+    if (message.lane().isActive()) {
+      change(flow, message.lane().name()).pauseForRetry(untilMicros, message.id());
     } else {
-      lease.flow.limits.pauseForRetry(untilMicros);
+      flow.limits.pauseForRetry(untilMicros, message.id());
+      if (message.traits().cancelledWith() != null) {
+        group.wakes.note(flow, recheckMicros(flow));
+      }
     }
   }
 
-  /** Whether {@link #pauseForRetry} holds back a lane, or the flow if there is no lane. */
-  public boolean hasRetryPause(Flow flow, LaneRef lane) {
-    return lane.isActive()
-        ? Objects.requireNonNull(lanes.get(new LaneOf(flow, lane.name()))).hasRetryPause()
-        : flow.limits.hasRetryPause();
+  /**
+   * Returns when a lane or flow that waits for the retry of a batch member checks whether the batch
+   * was cancelled. Members have no index, so a cancellation cannot find them. The more lanes and
+   * flows could be waiting, the later each checks, which bounds the work per second.
+   */
+  public static long recheckMicros(Flow flow) {
+    long peers = flow.lanes().lanes() + flow.queue.parked.size();
+    return flow.queue.group.logTimeMicros() + RECHECK_MICROS + peers * RECHECK_MICROS_PER_PEER;
   }
 
-  /** Reverts {@link #pauseForRetry}. Other pauses remain. */
-  public void endRetryPause(Flow flow, LaneRef lane) {
-    if (lane.isActive()) {
-      change(flow, lane.name()).endRetryPause();
-    } else {
-      flow.limits.endRetryPause();
+  /** Whether {@link #pauseForRetry} holds back the lane or flow of a message for this message. */
+  public boolean isPausedBy(Flow flow, MessageMetadata message) {
+    return message.lane().isActive()
+        ? Objects.requireNonNull(lanes.get(new LaneOf(flow, message.lane().name())))
+            .isPausedBy(message.id())
+        : flow.limits.isPausedBy(message.id());
+  }
+
+  /** Reverts {@link #pauseForRetry} of a message, if that is in effect. Other pauses remain. */
+  public void endRetryPause(Flow flow, MessageMetadata message) {
+    if (!message.lane().isActive()) {
+      flow.limits.endRetryPause(message.id());
+    } else if (isPausedBy(flow, message)) {
+      change(flow, message.lane().name()).endRetryPause();
     }
   }
 
@@ -223,8 +242,10 @@ public final class Lanes {
   /**
    * Lets up to {@code max} lanes of a flow advance whose timers are due. Timers change only at the
    * end of an entry, so the store contains them all.
+   *
+   * @param isCancelled whether a batch member was cancelled, so that its lane need not wait for it
    */
-  public void wake(Flow flow, int max) {
+  public void wake(Flow flow, int max, Predicate<MessageTraits> isCancelled) {
     long fromMicros = flow.lanes().timersFromMicros();
     if (fromMicros == 0 || fromMicros > group.logTimeMicros()) {
       return;
@@ -233,7 +254,11 @@ public final class Lanes {
     int due = 0;
     while (due < Math.min(max, timers.size())
         && timers.get(due).micros() <= group.logTimeMicros()) {
-      Lane _ = change(flow, timers.get(due++).lane());
+      Lane lane = change(flow, timers.get(due++).lane());
+      MessageMetadata member = lane.awaitedMember();
+      if (member != null && isCancelled.test(member.traits())) {
+        lane.endRetryPause();
+      }
     }
     flow.setLanes(flow.lanes().withTimersFrom(due == timers.size() ? 0 : timers.get(due).micros()));
   }

@@ -19,6 +19,9 @@ import dev.vez.domain.queue.state.MessageQueue;
 import dev.vez.domain.queue.stats.ActivityListener;
 import dev.vez.domain.record.LeaseRecord;
 import dev.vez.domain.record.MessageRecord;
+import dev.vez.domain.record.RecordKey;
+import java.util.LinkedHashSet;
+import java.util.SequencedSet;
 import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
@@ -32,6 +35,9 @@ public final class LeaseRegistry {
   private final WorkerTime workerTime;
   private final BiFunction<MessageQueue, MessageMetadata, Bytes> progress;
   private final LeaseDeadlines deadlines = LeaseDeadlines.ofExpiry();
+
+  /** The unique keys of the replaced and cancelled jobs whose leases the entry has ended. */
+  private final SequencedSet<RecordKey.OfUniqueKey> unlockedKeys = new LinkedHashSet<>();
 
   /**
    * @param progress returns the last progress of a message
@@ -54,8 +60,11 @@ public final class LeaseRegistry {
   /**
    * Leases the first pending message of a flow to the consumer whose turn it is. The queue must be
    * able to deliver.
+   *
+   * @param update returns the message as it is to be delivered
    */
-  public void deliverFirst(Flow flow) {
+  public void deliverFirst(
+      Flow flow, BiFunction<MessageQueue, MessageMetadata, MessageMetadata> update) {
     MessageQueue queue = flow.queue;
     AttachedConsumer consumer = queue.nextConsumer();
     MessageRecord record = backlog.takeFirst(flow);
@@ -67,7 +76,7 @@ public final class LeaseRegistry {
             record.message().lane().isActive()
                 ? record.message().lane().position()
                 : record.position(),
-            record.message(),
+            update.apply(queue, record.message()),
             consumer.id,
             group.logTimeMicros() + queue.settings().number(Setting.VISIBILITY_TIMEOUT) * 1_000);
 
@@ -82,13 +91,13 @@ public final class LeaseRegistry {
             consumer.deliver(lease),
             lease.id,
             flow.tenant,
-            lease.message,
+            lease.message(),
             lease.deadlineMicros(),
             queue.ring.isByTime(),
-            queue.areUsedUp(lease.message.nextAttempt()) && queue.deadLetterQueue() != null,
+            queue.areUsedUp(lease.message().nextAttempt()) && queue.deadLetterQueue() != null,
             queue.maxAttempts(),
             queue.settings(),
-            progress.apply(queue, lease.message)));
+            progress.apply(queue, lease.message())));
     lanes.delivered(lease);
     flow.restIfEmpty();
   }
@@ -140,7 +149,7 @@ public final class LeaseRegistry {
   public void stop(Lease lease, boolean isCancelled) {
     if (lease.stop(isCancelled)) {
       group.entry.effect(
-          new JobStopped(lease.consumer, new LeasedMessage(lease.message.id(), lease.id)));
+          new JobStopped(lease.consumer, new LeasedMessage(lease.message().id(), lease.id)));
     }
     change(lease, lease.state(), lease.deadlineMicros());
   }
@@ -170,13 +179,21 @@ public final class LeaseRegistry {
 
   private void remove(Lease lease, long workedMicros) {
     lease.end();
-
+    String uniqueKey = lease.message().traits().uniqueKey();
+    if (!uniqueKey.isEmpty() && lease.isLast()) {
+      unlockedKeys.add(new RecordKey.OfUniqueKey(lease.flow.queue.id, uniqueKey));
+    }
     deadlines.remove(lease);
 
     workerTime.end(lease, workedMicros);
     throttler.release(lease);
     lanes.release(lease);
     lease.flow.removeLease();
+  }
+
+  /** Takes the key of a replaced or cancelled job whose lease the entry has ended, or null. */
+  public RecordKey.@Nullable OfUniqueKey pollUnlockedKey() {
+    return unlockedKeys.isEmpty() ? null : unlockedKeys.removeFirst();
   }
 
   /** Returns the lease whose deadline has passed first, or null if none has. */

@@ -3,69 +3,100 @@ package dev.vez.domain.queue.lifecycle;
 import dev.vez.domain.message.BatchCounts;
 import dev.vez.domain.message.BatchRef;
 import dev.vez.domain.message.MessageMetadata;
+import dev.vez.domain.message.MessageTraits;
 import dev.vez.domain.message.RowKind;
+import dev.vez.domain.queue.state.Flow;
 import dev.vez.domain.queue.state.GroupState;
 import dev.vez.domain.queue.state.MessageQueue;
-import dev.vez.domain.record.UniqueKeyRecord;
-import dev.vez.domain.record.UniqueKeyState;
+import dev.vez.domain.record.JobDetails;
+import dev.vez.domain.record.JobRecord;
 import java.util.LinkedHashSet;
 import java.util.Objects;
 import java.util.SequencedSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Counts the members of batches. The counts are in the unique key record of the follow-up, so a
- * batch uses no heap between entries.
+ * Counts the members of batches, and decides whether they may start. A batch is the {@link
+ * JobRecord} of its waiting follow-up, so it uses no heap between entries.
+ *
+ * <p>A member only starts while its batch and all enclosing batches exist. So however a batch ends
+ * before it is complete, it has cancelled its members, and needs to leave nothing behind.
  */
 public final class BatchMembers {
   private static final BatchCounts JOINED = new BatchCounts(1, 0, 0, 0);
+  private static final BatchCounts LEFT = new BatchCounts(-1, 0, 0, 0);
+  private static final BatchCounts SKIPPED = new BatchCounts(0, 0, 0, 1);
   private static final BatchCounts SUCCEEDED = new BatchCounts(-1, 1, 0, 0);
   private static final BatchCounts FAILED = new BatchCounts(-1, 0, 1, 0);
   private static final BatchCounts DROPPED = new BatchCounts(-1, 0, 0, 1);
 
   private final GroupState group;
-  private final UniqueKeyIndex uniqueKeys;
+  private final JobIndex jobs;
 
   /** The batches that may have become complete, in the order of their first change. */
   final SequencedSet<BatchRef> changed = new LinkedHashSet<>();
 
-  public BatchMembers(GroupState group, UniqueKeyIndex uniqueKeys) {
+  public BatchMembers(GroupState group, JobIndex jobs) {
     this.group = group;
-    this.uniqueKeys = uniqueKeys;
+    this.jobs = jobs;
   }
 
   /** Whether a producer can add members to a batch. */
   public boolean isOpen(BatchRef ref) {
-    UniqueKeyState.Batch batch = find(ref);
-    return batch != null && !batch.isClosed();
-  }
-
-  /** Whether the follow-up of a batch is waiting to be released. */
-  public boolean isActive(BatchRef ref) {
-    return find(ref) != null && !isCancelled(ref);
-  }
-
-  /** Whether the members of a batch are dropped at their turn. False for null. */
-  public boolean isCancelled(@Nullable BatchRef ref) {
-    UniqueKeyState.Batch batch = ref == null ? null : find(ref);
-    return batch == null ? ref != null && hasTombstone(ref) : batch.isCancelled();
-  }
-
-  private boolean hasTombstone(BatchRef ref) {
-    MessageQueue queue = group.queue(ref.queue());
-    return queue != null && uniqueKeys.find(queue, tombstoneKeyOf(ref)) != null;
+    JobDetails.Batch batch = find(ref);
+    return batch != null && !batch.isClosed() && isActive(ref) && matchesKey(ref);
   }
 
   /**
-   * Returns the key under which a deleted batch stays cancelled. No producer can choose such a key.
+   * Whether the key and the ID of a reference lead to the same job. The key includes the tenant, so
+   * this keeps a producer from reaching the batches of other tenants.
    */
-  static String tombstoneKeyOf(BatchRef ref) {
-    return "!" + ref.id().toString();
+  public boolean matchesKey(BatchRef ref) {
+    MessageQueue queue = group.queue(ref.queue());
+    JobIndex.Job job = queue == null ? null : jobs.newest(queue, ref.uniqueKey());
+    return job != null && job.record().id().equals(ref.id());
   }
 
-  /** Whether a row is the follow-up of a cancelled batch. */
-  boolean isCancelledFollowUp(WaitingMessage row) {
-    return row.place().kind() == RowKind.FOLLOW_UP && isCancelled(batchOf(row));
+  /** Whether the follow-ups of a batch and of all enclosing batches are waiting to be released. */
+  public boolean isActive(BatchRef ref) {
+    JobRecord record = recordOf(ref);
+    if (record == null) {
+      return false;
+    }
+    MessageQueue queue = group.existingQueue(ref.queue());
+    Flow flow = Objects.requireNonNull(queue.flow(record.tenant()));
+    BatchRef parent = JobDetails.Batch.of(record.details()).parent();
+    return queue.sweeps.cancellationOf(flow, record.position()) == null
+        && (parent == null || isActive(parent));
+  }
+
+  /** Whether a message is a member that must not start. */
+  public boolean isCancelled(MessageTraits message) {
+    BatchRef batch = message.cancelledWith();
+    return batch != null && !isActive(batch);
+  }
+
+  /** Returns the number of batches that enclose the members of a batch; 0 for null. */
+  public int depthOf(@Nullable BatchRef ref) {
+    JobDetails.Batch batch = ref == null ? null : find(ref);
+    return batch == null ? 0 : 1 + depthOf(batch.parent());
+  }
+
+  /** Returns the innermost batch whose cancellation covers the members of both, or null. */
+  @Nullable BatchRef enclosing(@Nullable BatchRef one, @Nullable BatchRef other) {
+    for (BatchRef outer = one; outer != null && other != null; outer = parentOf(outer)) {
+      for (BatchRef inner = other; inner != null; inner = parentOf(inner)) {
+        if (inner.equals(outer)) {
+          return outer;
+        }
+      }
+    }
+    return null;
+  }
+
+  private @Nullable BatchRef parentOf(BatchRef ref) {
+    JobDetails.Batch batch = find(ref);
+    return batch == null ? null : batch.parent();
   }
 
   /** Returns the batch for which a follow-up waits. */
@@ -76,26 +107,42 @@ public final class BatchMembers {
 
   /** Closes an open batch. */
   public void close(BatchRef ref) {
-    close(ref, /* isCancelled= */ false);
-  }
-
-  void close(BatchRef ref, boolean isCancelled) {
-    BatchCounts counts = Objects.requireNonNull(find(ref)).counts();
-    set(
-        ref,
-        new UniqueKeyState.Batch(counts, /* isClosed= */ true, isCancelled, group.logTimeMicros()));
+    set(ref, Objects.requireNonNull(find(ref)).closedAt(group.logTimeMicros()));
   }
 
   /** Counts a new message if it is a member. */
   void joined(MessageMetadata message) {
-    count(message, JOINED);
+    count(message.traits().batch(), JOINED);
+    count(guardianOf(message.traits()), JOINED);
+  }
+
+  /** Notes that another batch covers a member from now on. */
+  void moved(MessageTraits before, MessageTraits after) {
+    if (!Objects.equals(before.cancelledWith(), after.cancelledWith())) {
+      count(guardianOf(before), LEFT);
+      count(guardianOf(after), JOINED);
+    }
+  }
+
+  /**
+   * Returns the enclosing batch that covers a member instead of its own, or null. That batch counts
+   * it as unfinished, too. Otherwise, it could complete first, which would cancel the member.
+   */
+  private static @Nullable BatchRef guardianOf(MessageTraits member) {
+    return member.outlivesBatch() ? member.cancelledWith() : null;
+  }
+
+  /** Counts a member that was skipped for a job outside its batch. */
+  void skipped(BatchRef batch) {
+    count(batch, SKIPPED);
   }
 
   /** Counts the end of a message if it is a member. */
   void ended(MessageMetadata message, Ending ending) {
     BatchCounts change =
         ending == Ending.ACKED ? SUCCEEDED : ending == Ending.DEAD_LETTERED ? FAILED : DROPPED;
-    count(message, hasFailedMembers(message) ? change.asPartial() : change);
+    count(message.traits().batch(), hasFailedMembers(message) ? change.asPartial() : change);
+    count(guardianOf(message.traits()), LEFT);
   }
 
   private static boolean hasFailedMembers(MessageMetadata message) {
@@ -103,35 +150,27 @@ public final class BatchMembers {
     return nested != null && !nested.allSucceeded();
   }
 
-  private void count(MessageMetadata message, BatchCounts change) {
-    BatchRef ref = message.traits().batch();
-    UniqueKeyState.Batch batch = ref == null ? null : find(ref);
+  private void count(@Nullable BatchRef ref, BatchCounts change) {
+    JobDetails.Batch batch = ref == null ? null : find(ref);
     if (ref != null && batch != null) {
-      set(
-          ref,
-          new UniqueKeyState.Batch(
-              batch.counts().plus(change),
-              batch.isClosed(),
-              batch.isCancelled(),
-              group.logTimeMicros()));
+      set(ref, batch.plus(change, group.logTimeMicros()));
     }
   }
 
-  private void set(BatchRef ref, UniqueKeyState.Batch batch) {
-    uniqueKeys.setState(group.existingQueue(ref.queue()), ref.uniqueKey(), batch);
+  private void set(BatchRef ref, JobDetails.Batch batch) {
+    jobs.setDetails(group.existingQueue(ref.queue()), ref.id(), batch);
     changed.add(ref);
   }
 
   /** Returns a batch as it is now, or null if its follow-up no longer waits. */
-  UniqueKeyState.@Nullable Batch find(BatchRef ref) {
-    MessageQueue queue = group.queue(ref.queue());
-    UniqueKeyIndex.Holder holder = queue == null ? null : uniqueKeys.find(queue, ref.uniqueKey());
-    return holder != null && isWaiting(holder.record(), ref)
-        ? UniqueKeyState.Batch.of(holder.record().state())
-        : null;
+  JobDetails.@Nullable Batch find(BatchRef ref) {
+    JobRecord record = recordOf(ref);
+    return record == null ? null : JobDetails.Batch.of(record.details());
   }
 
-  private static boolean isWaiting(UniqueKeyRecord record, BatchRef ref) {
-    return record.message().equals(ref.id()) && record.place().kind() == RowKind.FOLLOW_UP;
+  private @Nullable JobRecord recordOf(BatchRef ref) {
+    MessageQueue queue = group.queue(ref.queue());
+    JobIndex.Job job = queue == null ? null : jobs.find(queue, ref.id());
+    return job != null && job.kind() == RowKind.FOLLOW_UP ? job.record() : null;
   }
 }

@@ -13,8 +13,10 @@ import dev.vez.domain.message.NewMessage;
 import dev.vez.domain.message.Place;
 import dev.vez.domain.message.RowKind;
 import dev.vez.domain.message.Setbacks;
+import dev.vez.domain.message.UniqueKeyClaim;
 import dev.vez.domain.queue.state.Flow;
 import dev.vez.domain.queue.state.GroupState;
+import dev.vez.domain.queue.state.Lease;
 import dev.vez.domain.queue.state.MessageQueue;
 import dev.vez.domain.queue.stats.MessageView;
 import dev.vez.domain.record.FailureHistoryRecord;
@@ -44,6 +46,7 @@ public final class DeadLetters {
 
   private final EndedMessages ended;
   private final UniqueKeyClaims claims;
+  private final JobIndex jobs;
 
   /** Number of dead letters in this entry whose queue has no dead-letter queue, by queue. */
   private final TreeMap<QueueId, Integer> missing = new TreeMap<>();
@@ -51,12 +54,17 @@ public final class DeadLetters {
   private long bytes;
 
   public DeadLetters(
-      GroupState group, WaitingMessages waiting, EndedMessages ended, UniqueKeyClaims claims) {
+      GroupState group,
+      WaitingMessages waiting,
+      EndedMessages ended,
+      UniqueKeyClaims claims,
+      JobIndex jobs) {
     this.group = group;
     this.waiting = waiting;
 
     this.ended = ended;
     this.claims = claims;
+    this.jobs = jobs;
   }
 
   /** Starts a new entry, or another part of it with a limit of its own. */
@@ -98,7 +106,7 @@ public final class DeadLetters {
       MessageMetadata message,
       FailureHistory history) {
     releaseKey(flow, message, history);
-    ended.end(flow.queue, stored, Ending.DEAD_LETTERED);
+    ended.end(flow, stored, Ending.DEAD_LETTERED);
     group.changes.addFailures(
         target.sum,
         new FailureHistoryRecord(target.id, message.published(), history),
@@ -131,7 +139,7 @@ public final class DeadLetters {
    */
   private void releaseKey(Flow flow, MessageMetadata message, FailureHistory history) {
     byte[] error = history.attempts().getLast().error().getBytes(StandardCharsets.UTF_8);
-    ended.releaseKey(flow.queue, message, Ending.DEAD_LETTERED, Bytes.wrap(error));
+    ended.release(flow, message, Ending.DEAD_LETTERED, Bytes.wrap(error));
   }
 
   /**
@@ -150,19 +158,31 @@ public final class DeadLetters {
     return isRefused ? null : destination;
   }
 
+  /** Returns the claim that keeps a dead letter from returning to a queue, or null. */
+  public @Nullable UniqueKeyClaim rivalOf(MessageMetadata letter, MessageQueue parent) {
+    MessageTraits.Released had = letter.traits().released();
+    return had == null ? null : claims.find(parent, had.uniqueKey());
+  }
+
   /**
-   * Moves a dead letter back to its queue, with no attempts, and with its unique key if that is
-   * free. The message also gets the shared limits that the queue has begun to require since the
-   * message was published.
+   * Moves a dead letter that has no {@linkplain #rivalOf rival} back to its queue, with no
+   * attempts, and in place of its kept outcome. The message also gets the shared limits that the
+   * queue has begun to require since the message was published.
    */
   public void redrive(WaitingMessage letter, MessageQueue parent) {
     waiting.end(letter, Ending.REDRIVEN);
-    MessageTraits traits = letter.message().traits();
-    MessageTraits.ReleasedKey key = traits.released();
-    boolean isFree = key != null && claims.reclaim(parent, key.uniqueKey());
-    MessageMetadata message =
-        moved(letter.message(), traits.asRedriven(isFree ? key : null, group.logTimeMicros()))
-            .withoutAttempts();
+    MessageTraits traits = letter.message().traits().asRedriven(group.logTimeMicros());
+    MessageMetadata message = moved(letter.message(), traits).withoutAttempts();
+    JobIndex.Job outcome = traits.tracking() == null ? null : jobs.find(parent, message.id());
+    if (outcome != null) {
+      waiting.end(waiting.find(parent, outcome), Ending.FORGOTTEN);
+    }
+    // A waiting job that has lost its claim stays until its turn, because a sweep may have read it.
+    Lease running = parent.leaseWithKey(traits.uniqueKey());
+    if (running != null) {
+      running.supersede();
+    }
+    jobs.add(parent, message);
     SharedLimitsSetting required = SharedLimitsSetting.of(parent.settings());
     if (!required.entries().isEmpty()) {
       SortedMap<String, Integer> limits =

@@ -3,6 +3,7 @@ package dev.vez.domain.queue.lifecycle;
 import dev.vez.domain.id.MessagePosition;
 import dev.vez.domain.message.MessageMetadata;
 import dev.vez.domain.queue.backlog.Backlog;
+import dev.vez.domain.queue.backlog.Lanes;
 import dev.vez.domain.queue.state.Flow;
 import dev.vez.domain.queue.state.GroupState;
 import dev.vez.domain.queue.state.MessageQueue;
@@ -41,6 +42,7 @@ public final class DelayedMessages {
   private final EndedMessages ended;
   private final Schedules schedules;
   private final FollowUps followUps;
+  private final BatchMembers members;
 
   public DelayedMessages(
       GroupState group,
@@ -49,7 +51,8 @@ public final class DelayedMessages {
       DeadLetters deadLetters,
       EndedMessages ended,
       Schedules schedules,
-      FollowUps followUps) {
+      FollowUps followUps,
+      BatchMembers members) {
     this.group = group;
     this.backlog = backlog;
     this.waiting = waiting;
@@ -57,6 +60,7 @@ public final class DelayedMessages {
     this.ended = ended;
     this.schedules = schedules;
     this.followUps = followUps;
+    this.members = members;
   }
 
   /**
@@ -99,7 +103,13 @@ public final class DelayedMessages {
     long earliest = group.logTimeMicros() + (hasEnough ? PAUSE_MICROS : 0);
     group.wakes.set(flow, next == 0 ? 0 : Math.max(next, earliest));
 
-    waiting.lanes.wake(flow, max);
+    if (flow.limits.hasRetryPause()
+        && flow.pending() > 0
+        && backlog.peekFirst(flow).traits().cancelledWith() != null) {
+      group.wakes.note(flow, Lanes.recheckMicros(flow));
+    }
+
+    waiting.lanes.wake(flow, max, members::isCancelled);
     long timer = flow.lanes().timersFromMicros();
     if (timer != 0) {
       group.wakes.note(flow, Math.max(timer, group.logTimeMicros()));
@@ -141,15 +151,15 @@ public final class DelayedMessages {
   /** Handles a row that is due and was already removed. */
   private void handleDue(WaitingMessage row) {
     switch (row.place().kind()) {
-      case MESSAGE -> waiting.makePending(row, row.message());
+      case MESSAGE, BLOCKED -> waiting.makePending(row, row.message());
       case DEAD_LETTER -> moveToDeadLetters(row);
       case FOLLOW_UP -> {
         if (!waiting.endIfCancelled(row)) {
-          followUps.timeOut(row);
+          followUps.checkTimeout(row);
         }
       }
       case SCHEDULE -> schedules.ask(row);
-      case RESULT -> ended.end(row.flow().queue, row.message(), Ending.FORGOTTEN);
+      case RESULT -> ended.end(row.flow(), row.message(), Ending.FORGOTTEN);
     }
   }
 

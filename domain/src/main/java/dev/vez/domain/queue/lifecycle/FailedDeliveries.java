@@ -3,7 +3,6 @@ package dev.vez.domain.queue.lifecycle;
 import dev.vez.domain.command.FailLeases;
 import dev.vez.domain.command.NackMessage;
 import dev.vez.domain.command.NackVerdict;
-import dev.vez.domain.config.Setting;
 import dev.vez.domain.effect.LeaseOverdue;
 import dev.vez.domain.effect.StoppedAttemptFailed;
 import dev.vez.domain.effect.VerdictNeeded;
@@ -24,6 +23,7 @@ import dev.vez.domain.queue.stats.ActivityListener;
 import dev.vez.domain.queue.stats.WorkerIncident;
 import dev.vez.domain.record.FailureHistoryRecord;
 import dev.vez.domain.record.LeaseRecord;
+import java.util.List;
 
 /**
  * Handles deliveries that end without success: failed attempts, and declines and losses, which use
@@ -61,7 +61,7 @@ public final class FailedDeliveries {
   NackMessage.Outcome nacked(Lease lease, NackMessage command) {
     FailedAttempt attempt =
         new FailedAttempt(
-            lease.message.nextAttempt(),
+            lease.message().nextAttempt(),
             command.kind(),
             command.failedAtMillis(),
             command.error(),
@@ -70,13 +70,18 @@ public final class FailedDeliveries {
         command.kind() == FailedAttempt.Kind.NACKED ? command.report() : WorkReport.NONE;
     leases.end(lease, report);
     if (command.isAbandoned()) {
-      group.report(lease.flow, new WorkerIncident.Abandoned(lease.message.id(), command.jobType()));
+      group.report(
+          lease.flow, new WorkerIncident.Abandoned(lease.message().id(), command.jobType()));
     } else if (command.verdict() instanceof NackVerdict.Decline(var isUnknownType)
         && !lease.isStopped()
-        && !lease.isLast()) {
+        && !ended.isSuperseded(lease)) {
       return declined(lease, attempt, isUnknownType, command.jobType());
     }
-    return fail(lease, attempt, command.verdict(), command.isAbandoned());
+    List<Long> delays =
+        command.backoffMillis() < 0
+            ? lease.flow.queue.retryDelays()
+            : List.of(command.backoffMillis());
+    return fail(lease, attempt, command.verdict(), delays, command.isAbandoned());
   }
 
   /** Counts losses, or failed attempts that no consumer has reported, or has those judged. */
@@ -152,54 +157,70 @@ public final class FailedDeliveries {
   }
 
   private static LeasedMessage leased(Lease lease) {
-    return new LeasedMessage(lease.message.id(), lease.id);
+    return new LeasedMessage(lease.message().id(), lease.id);
   }
 
   private FailedAttempt attempt(Lease lease, FailedAttempt.Kind kind, String error) {
-    return new FailedAttempt(lease.message.nextAttempt(), kind, group.wallMillis(), error);
+    return new FailedAttempt(lease.message().nextAttempt(), kind, group.wallMillis(), error);
   }
 
   /** Ends a lease with a failed attempt that no consumer has reported. */
   private NackMessage.Outcome fail(Lease lease, FailedAttempt attempt) {
     leases.end(lease, WorkReport.NONE);
-    return fail(lease, attempt, new NackVerdict.Backoff(), /* isAbandoned= */ false);
+    return fail(
+        lease,
+        attempt,
+        new NackVerdict.Backoff(),
+        lease.flow.queue.retryDelays(),
+        /* isAbandoned= */ false);
   }
 
   /** Applies a verdict to the message of a lease that has ended. */
   private NackMessage.Outcome fail(
-      Lease lease, FailedAttempt attempt, NackVerdict verdict, boolean isAbandoned) {
+      Lease lease,
+      FailedAttempt attempt,
+      NackVerdict verdict,
+      List<Long> delays,
+      boolean isAbandoned) {
     boolean isCounted =
         verdict instanceof NackVerdict.Pause pause
             ? pause(lease, pause)
             : !(verdict instanceof NackVerdict.Snooze);
-    if (lease.isLast()) {
-      ended.endSuperseded(lease, lease.message);
-      return new NackMessage.Dropped(lease.message.nextAttempt());
+    if (ended.isSuperseded(lease)) {
+      ended.endSuperseded(lease, lease.message());
+      return new NackMessage.Dropped(lease.message().nextAttempt());
     }
     // The attempt of a stopped or abandoned job counts, whatever the verdict.
     if (!isCounted && !lease.isStopped() && !isAbandoned) {
-      MessageMetadata message = lease.message.with(lease.message.setbacks().withoutDeclines());
+      Setbacks setbacks = lease.message().setbacks();
+      MessageMetadata message =
+          lease
+              .message()
+              .with(
+                  verdict instanceof NackVerdict.Snooze
+                      ? setbacks.snoozed()
+                      : setbacks.withoutDeclines());
       return retry(
           lease,
           message,
-          delayMillis(lease, message, verdict),
+          delayMillis(message, verdict, delays),
           verdict instanceof NackVerdict.Pause
               ? new NackMessage.Paused(message.attempts(), /* isCounted= */ false)
               : new NackMessage.Snoozed());
     }
     group.report(ActivityListener.Event.FAILED, lease.flow, attempt.description());
-    group.reportResolved(lease.flow.queue, lease.message.id(), /* hasSucceeded= */ false);
+    group.reportResolved(lease.flow.queue, lease.message().id(), /* hasSucceeded= */ false);
     boolean isDead = isDead(lease.flow.queue, attempt.number(), verdict);
     if (isDead && deadLetter(lease, attempt)) {
       return new NackMessage.DeadLettered(attempt.number());
     }
     FailureHistory history = historyWith(lease, attempt);
-    MessageMetadata message = lease.message.withOneMoreAttempt(group.changes.hashOf(history));
+    MessageMetadata message = lease.message().withOneMoreAttempt(group.changes.hashOf(history));
     write(lease, message, history);
     return retry(
         lease,
         message,
-        Math.max(delayMillis(lease, message, verdict), isAbandoned ? ABANDONED_MILLIS_MIN : 0),
+        Math.max(delayMillis(message, verdict, delays), isAbandoned ? ABANDONED_MILLIS_MIN : 0),
         verdict instanceof NackVerdict.Pause
             ? new NackMessage.Paused(message.attempts(), /* isCounted= */ true)
             : new NackMessage.Retried(message.attempts(), isDead));
@@ -208,37 +229,37 @@ public final class FailedDeliveries {
   /** Counts a decline for the message of a lease that has ended. */
   private NackMessage.Outcome declined(
       Lease lease, FailedAttempt attempt, boolean isUnknownType, String jobType) {
-    Setbacks setbacks = lease.message.setbacks().declined(isUnknownType);
+    Setbacks setbacks = lease.message().setbacks().declined(isUnknownType);
     int declines = isUnknownType ? setbacks.unknownType() : setbacks.undecodable();
     boolean isDead =
         !isUnknownType && declines >= Setbacks.DECLINES_MAX && deadLetter(lease, attempt);
-    long delayMillis = isDead ? 0 : RetryBackoff.afterDecline(lease.message.id(), declines);
+    long delayMillis = isDead ? 0 : RetryBackoff.afterDecline(lease.message().id(), declines);
     group.report(
         lease.flow,
         new WorkerIncident.Declined(
-            lease.message.id(), jobType, isUnknownType, attempt.error(), delayMillis, isDead));
+            lease.message().id(), jobType, isUnknownType, attempt.error(), delayMillis, isDead));
     return isDead
         ? new NackMessage.DeadLettered(attempt.number())
-        : retry(lease, lease.message.with(setbacks), delayMillis, new NackMessage.Declined());
+        : retry(lease, lease.message().with(setbacks), delayMillis, new NackMessage.Declined());
   }
 
   /** Ends a lease whose worker was lost. Returns whether the message has become a dead letter. */
   private boolean lost(Lease lease, FailedAttempt.Kind kind, String worker) {
     leases.end(lease, WorkReport.NONE);
-    if (lease.isLast()) {
-      ended.endSuperseded(lease, lease.message);
+    if (ended.isSuperseded(lease)) {
+      ended.endSuperseded(lease, lease.message());
       return false;
     }
-    Setbacks setbacks = lease.message.setbacks().lost();
+    Setbacks setbacks = lease.message().setbacks().lost();
     int losses = setbacks.losses();
     int maxAttempts = lease.flow.queue.maxAttempts();
     // A job with a single attempt must never start twice.
     boolean isLast = maxAttempts == 1 || (maxAttempts > 0 && losses >= Setbacks.LOSSES_MAX);
     boolean isDead = isLast && deadLetter(lease, attempt(lease, kind, lossError(losses, worker)));
-    group.report(lease.flow, new WorkerIncident.Lost(lease.message.id(), losses, worker, isDead));
+    group.report(lease.flow, new WorkerIncident.Lost(lease.message().id(), losses, worker, isDead));
     if (!isDead) {
-      long delayMillis = RetryBackoff.afterLoss(lease.message.id(), losses);
-      putBack(lease, lease.message.with(setbacks), delayMillis, /* isPaused= */ false);
+      long delayMillis = RetryBackoff.afterLoss(lease.message().id(), losses);
+      putBack(lease, lease.message().with(setbacks), delayMillis, /* isPaused= */ false);
     }
     return isDead;
   }
@@ -261,9 +282,9 @@ public final class FailedDeliveries {
       return false;
     }
     FailureHistory history = historyWith(lease, attempt);
-    MessageMetadata message = lease.message.withOneMoreAttempt(group.changes.hashOf(history));
+    MessageMetadata message = lease.message().withOneMoreAttempt(group.changes.hashOf(history));
     if (deadLetters.hasRoom()) {
-      deadLetters.add(lease.flow, target, lease.message, message, history);
+      deadLetters.add(lease.flow, target, lease.message(), message, history);
     } else {
       write(lease, message, history);
       deadLetters.addLater(lease.flow, group.entry.nextPosition(), message, history);
@@ -273,7 +294,7 @@ public final class FailedDeliveries {
 
   private FailureHistory historyWith(Lease lease, FailedAttempt attempt) {
     return deadLetters
-        .historyOf(lease.flow.queue, lease.message)
+        .historyOf(lease.flow.queue, lease.message())
         .leasedAt(group.wallMillisAt(lease.startMicros()))
         .with(attempt);
   }
@@ -282,7 +303,7 @@ public final class FailedDeliveries {
     MessageQueue queue = lease.flow.queue;
     group.changes.replaceFailures(
         queue.sum,
-        lease.message,
+        lease.message(),
         new FailureHistoryRecord(queue.id, message.published(), history),
         message.failuresHash());
   }
@@ -296,7 +317,7 @@ public final class FailedDeliveries {
   private boolean pause(Lease lease, NackVerdict.Pause verdict) {
     long untilMicros = group.logTimeMicros() + verdict.delayMillis() * 1_000;
     String sharedLimit = verdict.sharedLimit();
-    if (sharedLimit == null || !lease.message.sharedLimits().contains(sharedLimit)) {
+    if (sharedLimit == null || !lease.message().sharedLimits().contains(sharedLimit)) {
       waiting.lanes.pauseLaneOrFlow(lease, untilMicros);
     } else if (limitTable.pause(lease.flow.queue, sharedLimit, untilMicros)) {
       return false;
@@ -316,9 +337,8 @@ public final class FailedDeliveries {
     };
   }
 
-  private static long delayMillis(Lease lease, MessageMetadata message, NackVerdict verdict) {
-    long maxMillis = lease.flow.queue.settings().number(Setting.MAX_RETRY_DELAY);
-    long backoffMillis = RetryBackoff.delayMillis(message, maxMillis);
+  private static long delayMillis(MessageMetadata message, NackVerdict verdict, List<Long> delays) {
+    long backoffMillis = RetryBackoff.delayMillis(message, delays);
     return switch (verdict) {
       case NackVerdict.Retry(var chosen, var isMinimum) ->
           isMinimum ? Math.max(chosen, backoffMillis) : chosen;
@@ -331,7 +351,7 @@ public final class FailedDeliveries {
   /** Puts a message back, and returns {@code outcome} unless it will never be delivered again. */
   private NackMessage.Outcome retry(
       Lease lease, MessageMetadata message, long delayMillis, NackMessage.Outcome outcome) {
-    boolean isObsolete = waiting.isObsolete(message);
+    boolean isObsolete = waiting.endingOf(message.traits()) != null;
     putBack(lease, message, delayMillis, outcome instanceof NackMessage.Paused);
     return isObsolete ? new NackMessage.Dropped(message.attempts()) : outcome;
   }
@@ -356,11 +376,12 @@ public final class FailedDeliveries {
     }
   }
 
-  /** Pauses the lane or flow of a message until its retry, unless the message has expired. */
+  /** Pauses the lane or flow of a message until its retry, or until the message expires. */
   private void holdBack(Lease lease, long dueMicros) {
-    long now = group.logTimeMicros();
-    if (dueMicros > now && !lease.message.traits().hasExpired(now)) {
-      waiting.lanes.pauseForRetry(lease, dueMicros);
+    long expiresMicros = lease.message().traits().expiresMicros();
+    long untilMicros = expiresMicros == 0 ? dueMicros : Math.min(dueMicros, expiresMicros);
+    if (untilMicros > group.logTimeMicros()) {
+      waiting.lanes.pauseForRetry(lease.flow, lease.message(), untilMicros);
     }
   }
 }

@@ -6,19 +6,23 @@ import dev.vez.domain.message.FailedAttempt;
 import dev.vez.domain.message.FailureHistory;
 import dev.vez.domain.message.MessageMetadata;
 import dev.vez.domain.message.Place;
+import dev.vez.domain.message.Publication;
 import dev.vez.domain.message.RowKind;
 import dev.vez.domain.queue.state.GroupState;
 import dev.vez.domain.queue.state.MessageQueue;
-import dev.vez.domain.record.UniqueKeyState;
+import dev.vez.domain.record.JobDetails;
 import java.util.Objects;
 
-/** Releases the follow-ups of complete batches, and reports the batches that take too long. */
+/** Releases the follow-ups of complete batches, and times out those that stay open. */
 public final class FollowUps {
   /** How much longer a follow-up waits after its timeout if its queue has no dead-letter queue. */
   private static final long DAY_MICROS = 86_400_000_000L;
 
+  /** A closed batch never times out, but its row needs a time. */
+  private static final long CLOSED_MICROS = Publication.MILLIS_MAX * 1_000;
+
   private final GroupState group;
-  private final UniqueKeyIndex uniqueKeys;
+  private final JobIndex jobs;
   private final BatchMembers members;
   private final WaitingMessages waiting;
   private final DeadLetters deadLetters;
@@ -26,13 +30,13 @@ public final class FollowUps {
 
   public FollowUps(
       GroupState group,
-      UniqueKeyIndex uniqueKeys,
+      JobIndex jobs,
       BatchMembers members,
       WaitingMessages waiting,
       DeadLetters deadLetters,
       EndedMessages ended) {
     this.group = group;
-    this.uniqueKeys = uniqueKeys;
+    this.jobs = jobs;
     this.members = members;
     this.waiting = waiting;
     this.deadLetters = deadLetters;
@@ -46,50 +50,33 @@ public final class FollowUps {
    */
   public boolean releaseComplete() {
     boolean hasReleased = false;
-    for (BatchRef ref : members.changed) {
-      UniqueKeyState.Batch batch = members.find(ref);
+    // The follow-up of a cancelled batch ends at once, which can complete the enclosing batch.
+    while (!members.changed.isEmpty()) {
+      BatchRef ref = members.changed.removeFirst();
+      JobDetails.Batch batch = members.find(ref);
       if (batch != null && batch.isComplete()) {
-        MessageQueue queue = group.existingQueue(ref.queue());
-        WaitingMessage row =
-            waiting.find(queue, Objects.requireNonNull(uniqueKeys.find(queue, ref.uniqueKey())));
-        if (batch.isCancelled()) {
-          timeOutNow(row);
-        } else {
-          waiting.remove(row);
-          release(row, batch);
-          hasReleased = true;
-        }
+        WaitingMessage row = Objects.requireNonNull(waiting.findFollowUp(ref));
+        waiting.remove(row);
+        release(row, batch);
+        hasReleased = true;
       }
     }
-    members.changed.clear();
     return hasReleased;
   }
 
-  /**
-   * Leaves the end of a cancelled batch to the next entry. Ending it here could complete the
-   * enclosing batch, and so cascade without a bound.
-   */
-  private void timeOutNow(WaitingMessage row) {
-    if (row.place().micros() > group.logTimeMicros()) {
-      waiting.remove(row);
-      Place due = new Place.Delayed(group.logTimeMicros(), RowKind.FOLLOW_UP);
-      waiting.put(row.flow(), due, row.position(), row.message());
-    }
-  }
-
-  /** Handles a follow-up whose timeout has ended, and whose row was already removed. */
-  void timeOut(WaitingMessage row) {
+  /** Handles a follow-up whose row is due, and was already removed. */
+  void checkTimeout(WaitingMessage row) {
     MessageQueue queue = row.flow().queue;
-    UniqueKeyState.Batch batch = Objects.requireNonNull(members.find(BatchMembers.batchOf(row)));
+    long now = group.logTimeMicros();
+    JobDetails.Batch batch = Objects.requireNonNull(members.find(BatchMembers.batchOf(row)));
     MessageQueue target = queue.deadLetterQueue();
-    if (batch.isCancelled() || members.isCancelled(row.message().traits().batch())) {
-      ended.end(queue, withCounts(row, batch), Ending.CANCELLED);
-    } else if (batch.isComplete()) {
-      release(row, batch); // This entry has removed the last members.
+    if (members.isCancelled(row.message().traits())) {
+      ended.end(row.flow(), row.message(), Ending.CANCELLED);
+    } else if (batch.isClosed() || batch.deadlineMicros() > now) {
+      postpone(row, batch.isClosed() ? now + CLOSED_MICROS : batch.deadlineMicros());
     } else if (target == null) {
       deadLetters.countMissingQueue(queue);
-      Place later = new Place.Delayed(group.logTimeMicros() + DAY_MICROS, RowKind.FOLLOW_UP);
-      waiting.put(row.flow(), later, row.position(), row.message());
+      postpone(row, now + DAY_MICROS);
     } else {
       MessageMetadata message = withCounts(row, batch);
       FailureHistory history =
@@ -109,25 +96,29 @@ public final class FollowUps {
     }
   }
 
-  private static String whatIsMissing(UniqueKeyState.Batch batch) {
-    return "the batch has timed out: "
-        + (batch.isClosed() ? "" : "it was never closed, and ")
+  private void postpone(WaitingMessage row, long dueMicros) {
+    waiting.put(
+        row.flow(), new Place.Delayed(dueMicros, RowKind.FOLLOW_UP), row.position(), row.message());
+  }
+
+  private static String whatIsMissing(JobDetails.Batch batch) {
+    return "the batch has timed out: it was never closed, and "
         + batch.counts().unfinished()
         + " of its "
         + batch.counts().total()
-        + " members are unfinished";
+        + " members were unfinished, and are cancelled";
   }
 
   /** Makes a follow-up pending, whose row was already removed. */
-  void release(WaitingMessage row, UniqueKeyState.Batch batch) {
+  void release(WaitingMessage row, JobDetails.Batch batch) {
     MessageQueue queue = row.flow().queue;
+    jobs.setDetails(queue, row.message().id(), JobDetails.NONE);
     waiting.makePending(row, withCounts(row, batch));
-    uniqueKeys.setState(queue, row.message().traits().uniqueKey(), UniqueKeyState.NONE);
     group.entry.effect(new BatchEnded(queue.id, /* isTimedOut= */ false));
   }
 
   /** Returns the follow-up with its final counts. Its time in the queue starts now. */
-  private MessageMetadata withCounts(WaitingMessage row, UniqueKeyState.Batch batch) {
+  private MessageMetadata withCounts(WaitingMessage row, JobDetails.Batch batch) {
     MessageMetadata message = row.message();
     return message.with(message.traits().withCounts(batch.reportedCounts()), group.wallMillis());
   }

@@ -2,6 +2,7 @@ package dev.vez.domain.queue.lifecycle;
 
 import dev.vez.domain.hash.XxHash64;
 import dev.vez.domain.id.MessagePosition;
+import dev.vez.domain.message.BatchCounts;
 import dev.vez.domain.message.Bytes;
 import dev.vez.domain.message.MessageMetadata;
 import dev.vez.domain.message.MessageTraits;
@@ -11,41 +12,39 @@ import dev.vez.domain.queue.state.Flow;
 import dev.vez.domain.queue.state.GroupState;
 import dev.vez.domain.queue.state.Lease;
 import dev.vez.domain.queue.state.MessageQueue;
+import dev.vez.domain.record.JobDetails;
+import dev.vez.domain.record.JobRecord;
 import dev.vez.domain.record.PayloadRecord;
-import dev.vez.domain.record.UniqueKeyRecord;
-import dev.vez.domain.record.UniqueKeyState;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The progress and the outcome of messages that have a {@link MessageTraits#keepMillis}. When such
- * a message ends, its unique key passes to a delayed row whose payload is the result or the error.
- * The row's timer removes both, so results need no heap.
+ * a message ends, its {@link JobRecord} leads to a delayed row whose payload is the result or the
+ * error. The row's timer removes both, so results need no heap.
  */
 public final class JobResults {
 
   private final GroupState group;
-  private final UniqueKeyIndex uniqueKeys;
+  private final JobIndex jobs;
 
-  public JobResults(GroupState group, UniqueKeyIndex uniqueKeys) {
+  public JobResults(GroupState group, JobIndex jobs) {
     this.group = group;
-    this.uniqueKeys = uniqueKeys;
+    this.jobs = jobs;
   }
 
   /** Returns the last progress of a message; empty for none. */
   public Bytes progressOf(MessageQueue queue, MessageMetadata message) {
-    UniqueKeyRecord record = recordOf(queue, message);
-    return record != null && record.state() instanceof UniqueKeyState.Progress(var progress)
+    JobRecord record = recordOf(queue, message);
+    return record != null && record.details() instanceof JobDetails.Progress(var progress)
         ? progress
         : Bytes.EMPTY;
   }
 
   /** Replaces the progress of a running job. */
   void setProgress(Lease lease, Bytes progress) {
-    UniqueKeyRecord record = recordOf(lease.flow.queue, lease.message);
-    if (record != null) {
-      uniqueKeys.setState(
-          lease.flow.queue, record.uniqueKey(), new UniqueKeyState.Progress(progress));
+    if (recordOf(lease.flow.queue, lease.message()) != null) {
+      jobs.setDetails(lease.flow.queue, lease.message().id(), new JobDetails.Progress(progress));
     }
   }
 
@@ -53,31 +52,22 @@ public final class JobResults {
    * Keeps the outcome of a message that has ended. A second call for the message changes nothing.
    *
    * @param report its result, or the error that made it a dead letter
-   * @return whether the message's unique key now belongs to the outcome
+   * @return whether the message's record now belongs to the outcome
    */
-  boolean keep(MessageQueue queue, MessageMetadata message, Ending ending, Bytes report) {
-    UniqueKeyRecord record = recordOf(queue, message);
-    UniqueKeyState.Outcome outcome = record == null ? null : outcomeOf(ending);
+  boolean keep(Flow flow, MessageMetadata message, Ending ending, Bytes report) {
+    JobRecord record = recordOf(flow.queue, message);
+    JobDetails.Outcome outcome = record == null ? null : outcomeOf(ending);
     if (record == null || outcome == null) {
       return false;
     }
-    if (record.state() instanceof UniqueKeyState.Outcome) {
+    if (record.details() instanceof JobDetails.Outcome) {
       return true;
     }
-    long untilMicros = group.logTimeMicros() + message.traits().keepMillis() * 1_000;
-    put(queue.flowFor(record.tenant()), record.uniqueKey(), message, outcome, report, untilMicros);
-    return true;
-  }
-
-  /** Stores the outcome of a message under a unique key, until a log time. */
-  void put(
-      Flow flow,
-      String uniqueKey,
-      MessageMetadata message,
-      UniqueKeyState.Outcome outcome,
-      Bytes report,
-      long untilMicros) {
-    MessageQueue queue = flow.queue;
+    MessageTraits traits = message.traits();
+    BatchCounts counts =
+        record.details() instanceof JobDetails.Batch batch
+            ? batch.counts().asPartial()
+            : traits.counts();
     // A payload at the old position would keep the message's idempotency key valid.
     MessagePosition position = group.entry.nextPosition();
     MessageMetadata row =
@@ -91,35 +81,33 @@ public final class JobResults {
                 XxHash64.of(report),
                 /* failuresHash= */ 0)
             .with(
-                new MessageTraits(uniqueKey, 0, 0).withCounts(message.traits().counts()),
-                message.publishedAtMillis());
-    Place place = new Place.Delayed(untilMicros, RowKind.RESULT);
+                new MessageTraits(traits.uniqueKey(), 0, 0)
+                    .withCounts(counts)
+                    .withTracking(traits.tracking()));
+    Place place =
+        new Place.Delayed(group.logTimeMicros() + traits.keepMillis() * 1_000, RowKind.RESULT);
     group.changes.putPayload(
-        queue.sum, new PayloadRecord(queue.id, position, report), row.payloadHash());
+        flow.queue.sum, new PayloadRecord(flow.queue.id, position, report), row.payloadHash());
     WaitingMessages.writeDelayed(group, new WaitingMessage(flow, place, position, row));
-    uniqueKeys.put(flow, place, position, row);
-    uniqueKeys.setState(queue, uniqueKey, outcome);
+    jobs.put(flow, place, position, row);
+    jobs.setDetails(flow.queue, row.id(), outcome);
+    return true;
   }
 
-  /** Returns null if the message keeps nothing, or a newer message has its unique key. */
-  private @Nullable UniqueKeyRecord recordOf(MessageQueue queue, MessageMetadata message) {
-    MessageTraits traits = message.traits();
-    UniqueKeyIndex.Holder holder =
-        traits.keepMillis() == 0 ? null : uniqueKeys.find(queue, traits.uniqueKey());
-    return holder != null && isNewest(holder.record(), message) ? holder.record() : null;
+  /** Returns null if the message keeps nothing. */
+  private @Nullable JobRecord recordOf(MessageQueue queue, MessageMetadata message) {
+    JobIndex.Job job = message.traits().keepMillis() == 0 ? null : jobs.find(queue, message.id());
+    return job == null ? null : job.record();
   }
 
-  private static boolean isNewest(UniqueKeyRecord record, MessageMetadata message) {
-    return record.message().equals(message.id());
-  }
-
-  private static UniqueKeyState.@Nullable Outcome outcomeOf(Ending ending) {
+  private static JobDetails.@Nullable Outcome outcomeOf(Ending ending) {
     return switch (ending) {
-      case ACKED -> UniqueKeyState.Outcome.SUCCEEDED;
-      case DEAD_LETTERED -> UniqueKeyState.Outcome.DEAD;
-      case CANCELLED, PURGED -> UniqueKeyState.Outcome.CANCELLED;
-      case EXPIRED -> UniqueKeyState.Outcome.EXPIRED;
-      case REPLACED, REDRIVEN, FORGOTTEN, ERASED -> null;
+      case ACKED -> JobDetails.Outcome.SUCCEEDED;
+      case DEAD_LETTERED -> JobDetails.Outcome.DEAD;
+      case CANCELLED, PURGED -> JobDetails.Outcome.CANCELLED;
+      case EXPIRED -> JobDetails.Outcome.EXPIRED;
+      case REPLACED -> JobDetails.Outcome.REPLACED;
+      case REDRIVEN, FORGOTTEN, ERASED -> null;
     };
   }
 }

@@ -1,54 +1,43 @@
 package dev.vez.domain.queue.lifecycle;
 
-import dev.vez.domain.command.CancelMessages;
-import dev.vez.domain.command.CommandOutcome;
-import dev.vez.domain.message.BatchCounts;
 import dev.vez.domain.message.BatchRef;
 import dev.vez.domain.message.MessageMetadata;
 import dev.vez.domain.message.MessageTraits;
+import dev.vez.domain.message.NewMessage;
 import dev.vez.domain.message.Place;
 import dev.vez.domain.message.Publication;
 import dev.vez.domain.message.RowKind;
-import dev.vez.domain.queue.lease.LeaseRegistry;
 import dev.vez.domain.queue.state.Flow;
 import dev.vez.domain.queue.state.GroupState;
 import dev.vez.domain.queue.state.Lease;
 import dev.vez.domain.queue.state.MessageQueue;
-import dev.vez.domain.record.UniqueKeyState;
-import java.util.ArrayList;
-import java.util.List;
+import dev.vez.domain.record.JobDetails;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Stores follow-ups and messages with options, in place of whatever had their unique key, and
- * cancels messages by key.
+ * Stores follow-ups and messages with options, and resolves what happens to the holder of their
+ * unique key. The message that remains is as sure to run as the one that was skipped or replaced.
  */
 public final class KeyedMessages {
 
   private final GroupState group;
   private final EndedMessages ended;
   private final WaitingMessages waiting;
-  private final UniqueKeyIndex uniqueKeys;
-  private final LeaseRegistry leases;
+  private final JobIndex jobs;
   private final BatchMembers members;
-  private final UniqueKeyClaims claims;
 
   public KeyedMessages(
       GroupState group,
       WaitingMessages waiting,
-      UniqueKeyIndex uniqueKeys,
+      JobIndex jobs,
       EndedMessages ended,
-      LeaseRegistry leases,
-      BatchMembers members,
-      UniqueKeyClaims claims) {
+      BatchMembers members) {
     this.group = group;
     this.waiting = waiting;
-    this.uniqueKeys = uniqueKeys;
+    this.jobs = jobs;
     this.ended = ended;
-    this.leases = leases;
     this.members = members;
-    this.claims = claims;
   }
 
   /** Stores a message whose payload is already written. */
@@ -56,7 +45,7 @@ public final class KeyedMessages {
     put(flow, message, options, /* heldAt= */ null);
   }
 
-  /** Stores a follow-up whose payload is already written, and holds it until its timeout. */
+  /** Stores a follow-up whose payload is already written, and opens its batch. */
   public void publish(Flow flow, MessageMetadata message, Publication.FollowUp followUp) {
     var options =
         new Publication.Message(
@@ -67,29 +56,22 @@ public final class KeyedMessages {
             followUp.keepMillis(),
             followUp.batch(),
             followUp.onConflict());
-    long timeoutMicros = group.logTimeMicros() + followUp.timeoutMillis() * 1_000;
-    put(flow, message, options, new Place.Delayed(timeoutMicros, RowKind.FOLLOW_UP));
-    uniqueKeys.setState(
-        flow.queue,
-        followUp.uniqueKey(),
-        new UniqueKeyState.Batch(
-            BatchCounts.ZERO,
-            /* isClosed= */ false,
-            /* isCancelled= */ false,
-            group.logTimeMicros()));
+    BatchRef parent = cancelledWith(message, followUp);
+    var batch = JobDetails.Batch.opened(parent, followUp.timeoutMillis(), group.logTimeMicros());
+    put(flow, message, options, new Place.Delayed(batch.deadlineMicros(), RowKind.FOLLOW_UP));
+    jobs.setDetails(flow.queue, message.id(), batch);
   }
 
   private void put(
       Flow flow, MessageMetadata message, Publication.Message options, @Nullable Place heldAt) {
     MessageQueue queue = flow.queue;
-    WaitingMessage earlier =
-        options.uniqueKey().isEmpty()
-            ? null
-            : supersede(queue, options.uniqueKey(), /* isCancelled= */ false);
-    if (earlier != null && claims.endingOf(earlier) != null) {
-      endReplaced(earlier);
-      earlier = null;
-    }
+    Lease running = queue.leaseWithKey(options.uniqueKey());
+    boolean replacesRunning = running != null && !ended.isSuperseded(running);
+    WaitingMessage earlier = freeKey(queue, options.uniqueKey());
+    MessageMetadata replaced =
+        earlier != null
+            ? earlier.message()
+            : running != null && replacesRunning ? running.message() : null;
     long now = group.logTimeMicros();
 
     long sinceMicros =
@@ -112,7 +94,12 @@ public final class KeyedMessages {
                 options.keepMillis(),
                 /* source= */ "",
                 /* released= */ null,
-                message.traits().run()),
+                message.traits().run(),
+                message.traits().tracking(),
+                replaced == null
+                    ? cancelledWith(message, options)
+                    : members.enclosing(
+                        cancelledWith(message, options), replaced.traits().cancelledWith())),
             message.publishedAtMillis() + (dueMicros - now) / 1_000);
 
     Place place = heldAt;
@@ -123,6 +110,7 @@ public final class KeyedMessages {
               : Place.pendingOf(message);
     }
     members.joined(scheduled);
+    jobs.add(queue, scheduled);
 
     if (earlier != null && earlier.flow() != flow) {
       waiting.remove(earlier);
@@ -130,9 +118,7 @@ public final class KeyedMessages {
     flow.turns.setWeight(message.weight());
     if (earlier == null || earlier.flow() != flow) {
       waiting.put(flow, place, message.published(), scheduled);
-    } else if (Place.isPending(place)
-        && place.equals(earlier.place())
-        && !queue.sweeps.isPurged(earlier.position())) {
+    } else if (Place.isPending(place) && place.equals(turnOf(earlier)) && !isBeingPurged(earlier)) {
       // Otherwise, a message that is updated often would never be delivered. A purge must not find
       // the new message, so it cannot have a position before the start of the purge.
       waiting.replaceInPlace(earlier, scheduled);
@@ -141,123 +127,118 @@ public final class KeyedMessages {
       waiting.put(flow, place, message.published(), scheduled);
     }
     if (earlier != null) {
-      ended.end(queue, earlier.message(), Ending.REPLACED);
+      ended.end(earlier.flow(), earlier.message(), Ending.REPLACED);
     }
   }
 
-  /** Ends the current holder of a unique key, so that a schedule can take the key. */
-  void replace(MessageQueue queue, String uniqueKey) {
-    WaitingMessage earlier = supersede(queue, uniqueKey, /* isCancelled= */ false);
-    if (earlier != null) {
-      endReplaced(earlier);
-    }
+  /** Returns the place in which a message waits for its turn. A blocked message returns there. */
+  private static Place turnOf(WaitingMessage row) {
+    return row.place().kind() == RowKind.BLOCKED ? Place.pendingOf(row.message()) : row.place();
   }
 
-  private void endReplaced(WaitingMessage earlier) {
-    Ending ending = Objects.requireNonNullElse(claims.endingOf(earlier), Ending.REPLACED);
-    uniqueKeys.remove(earlier.flow().queue, earlier.message()); // So that no outcome is kept.
-    waiting.end(earlier, ending);
+  private static boolean isBeingPurged(WaitingMessage row) {
+    return row.flow().queue.sweeps.purgeOf(row.flow(), row.message().lane().name(), row.position())
+        != null;
+  }
+
+  /** Returns the batch that covers a new message. A next step can inherit another than its own. */
+  private static @Nullable BatchRef cancelledWith(
+      MessageMetadata message, Publication publication) {
+    return message.traits().batch() == null
+        ? publication.batch()
+        : message.traits().cancelledWith();
+  }
+
+  /**
+   * Prepares a unique key for a new message. A running job with the key will not be retried, and a
+   * waiting one that has lost its claim ends.
+   *
+   * @return the waiting message that still holds the key, or null
+   */
+  @Nullable WaitingMessage freeKey(MessageQueue queue, String uniqueKey) {
+    JobIndex.Job job = jobs.newest(queue, uniqueKey);
+    if (job == null || job.kind().hasEnded()) {
+      return null;
+    }
+    Lease lease = queue.leaseOf(job.record());
+    if (lease != null) {
+      lease.supersede();
+      return null;
+    }
+    WaitingMessage row = waiting.find(queue, job);
+    Ending ending = waiting.endingOf(row);
+    if (ending == null) {
+      return row;
+    }
+    waiting.end(row, ending);
+    return null;
+  }
+
+  /**
+   * Skips a message whose unique key is held. The holder takes over its request: it expires no
+   * earlier, keeps its outcome as long, and survives whatever would not have ended the message.
+   *
+   * @return whether the message was counted in its batch, because the holder is not a member
+   */
+  public boolean skip(MessageQueue queue, NewMessage message) {
+    Publication request = message.publication();
+    JobIndex.Job job = Objects.requireNonNull(jobs.newest(queue, request.uniqueKey()));
+    Lease lease = queue.leaseOf(job.record());
+    WaitingMessage row = lease == null ? waiting.find(queue, job) : null;
+    MessageTraits held =
+        (row == null ? Objects.requireNonNull(lease).message() : row.message()).traits();
+    MessageTraits merged = withRequest(held, message);
+    members.moved(held, merged);
+    if (row != null) {
+      update(row, merged);
+    } else if (!merged.equals(held)) {
+      Objects.requireNonNull(lease).setTraits(merged);
+    }
+    BatchRef batch = request.batch();
+    if (batch == null || batch.equals(held.batch())) {
+      return false;
+    }
+    members.skipped(batch);
+    return true;
+  }
+
+  private MessageTraits withRequest(MessageTraits held, NewMessage skipped) {
+    Publication request = skipped.publication();
+    long expiresMicros =
+        held.expiresMicros() != 0 && request instanceof Publication.Message it && it.ttlMillis() > 0
+            ? Math.max(
+                held.expiresMicros(),
+                group.logTimeMicros() + (it.delayMillis() + it.ttlMillis()) * 1_000)
+            : 0;
+
+    return held.withGuarantees(
+        expiresMicros,
+        Math.max(held.keepMillis(), request.keepMillis()),
+        members.enclosing(held.cancelledWith(), cancelledWith(skipped.metadata(), request)));
+  }
+
+  private void update(WaitingMessage row, MessageTraits traits) {
+    MessageMetadata message = row.message().with(traits);
+    if (row.place().kind() == RowKind.FOLLOW_UP && traits.outlivesBatch()) {
+      JobDetails.Batch batch = Objects.requireNonNull(members.find(BatchMembers.batchOf(row)));
+      jobs.setDetails(row.flow().queue, message.id(), batch.withParent(traits.cancelledWith()));
+    }
+    if (isBeingPurged(row)) {
+      waiting.remove(row);
+      waiting.put(row.flow(), row.place(), group.entry.nextPosition(), message);
+    } else if (!message.equals(row.message())) {
+      waiting.replaceInPlace(row, message);
+    }
   }
 
   /**
    * Whether a message with this unique key waits in the flow, so that a new one would replace it.
    */
   public boolean isWaiting(MessageQueue queue, String uniqueKey, String tenant) {
-    UniqueKeyIndex.Holder holder = uniqueKey.isEmpty() ? null : uniqueKeys.find(queue, uniqueKey);
-    return holder != null
-        && !holder.record().place().kind().hasEnded()
-        && holder.record().tenant().equals(tenant)
-        && queue.leaseOf(holder.record()) == null;
-  }
-
-  public CancelMessages.Outcome cancel(CancelMessages command) {
-    MessageQueue queue = group.queue(command.queue());
-    if (queue == null) {
-      return new CommandOutcome.QueueNotFound();
-    }
-    List<CancelMessages.Result> results = new ArrayList<>(command.uniqueKeys().size());
-    for (String uniqueKey : command.uniqueKeys()) {
-      results.add(cancel(queue, uniqueKey));
-    }
-    return new CancelMessages.PerKey(results);
-  }
-
-  CancelMessages.Result cancel(MessageQueue queue, String uniqueKey) {
-    UniqueKeyIndex.Holder holder = uniqueKeys.find(queue, uniqueKey);
-    if (holder == null || holder.record().place().kind().hasEnded()) {
-      return CancelMessages.Result.NOT_FOUND;
-    }
-    WaitingMessage found = supersede(queue, uniqueKey, /* isCancelled= */ true);
-    if (found == null) {
-      return CancelMessages.Result.RUNNING;
-    }
-    if (found.place().kind() == RowKind.FOLLOW_UP) {
-      cancelBatch(BatchMembers.batchOf(found));
-      return CancelMessages.Result.CANCELLED;
-    }
-    if (found.place().kind() == RowKind.SCHEDULE) {
-      cancelRetryingRun(queue, uniqueKey);
-    }
-    boolean isExpired = found.message().traits().hasExpired(group.logTimeMicros());
-    waiting.end(found, isExpired ? Ending.EXPIRED : Ending.CANCELLED);
-    return isExpired ? CancelMessages.Result.NOT_FOUND : CancelMessages.Result.CANCELLED;
-  }
-
-  /** Cancels the run of a schedule if it waits for another attempt, after a failure or a snooze. */
-  void cancelRetryingRun(MessageQueue queue, String scheduleKey) {
-    UniqueKeyIndex.Holder holder =
-        uniqueKeys.find(queue, UniqueKeyState.Schedule.runKeyOf(scheduleKey));
-    if (holder == null || queue.leaseOf(holder.record()) != null) {
-      return;
-    }
-    WaitingMessage run = waiting.find(queue, holder);
-    boolean isDelayedAgain =
-        run.place() instanceof Place.Delayed && !run.position().equals(run.message().published());
-    if (run.message().isRetry() || isDelayedAgain) {
-      waiting.end(run, Ending.CANCELLED);
-    }
-  }
-
-  /**
-   * Cancels a batch, unless its follow-up no longer waits. It keeps its key while it has members.
-   */
-  public void cancelBatch(BatchRef ref) {
-    UniqueKeyState.Batch batch = members.find(ref);
-    if (batch != null && batch.counts().unfinished() > 0) {
-      members.close(ref, /* isCancelled= */ true);
-    } else if (batch != null) {
-      MessageQueue queue = group.existingQueue(ref.queue());
-      UniqueKeyIndex.Holder holder =
-          Objects.requireNonNull(uniqueKeys.find(queue, ref.uniqueKey()));
-      waiting.end(waiting.find(queue, holder), Ending.CANCELLED);
-    }
-  }
-
-  /**
-   * Returns the message with a unique key. If a consumer has the message, ends it after this
-   * delivery and returns null. Also returns null if there is none.
-   *
-   * @param isCancelled whether a running job is told to stop
-   */
-  private @Nullable WaitingMessage supersede(
-      MessageQueue queue, String uniqueKey, boolean isCancelled) {
-    UniqueKeyIndex.Holder holder = uniqueKeys.find(queue, uniqueKey);
-    if (holder == null) {
-      return null;
-    }
-    Lease lease = queue.leaseOf(holder.record());
-    if (lease != null) {
-      if (isCancelled) {
-        leases.stop(lease, /* isCancelled= */ true);
-      } else {
-        lease.supersede();
-      }
-      // A cancelled job whose outcome is kept needs its unique key until its lease ends.
-      if (!isCancelled || lease.message.traits().keepMillis() == 0) {
-        uniqueKeys.remove(queue, lease.message);
-      }
-      return null;
-    }
-    return waiting.find(queue, holder);
+    JobIndex.Job job = jobs.newest(queue, uniqueKey);
+    return job != null
+        && !job.kind().hasEnded()
+        && job.record().tenant().equals(tenant)
+        && queue.leaseOf(job.record()) == null;
   }
 }

@@ -4,8 +4,11 @@ import dev.vez.domain.command.ChangeMessage;
 import dev.vez.domain.id.QueueId;
 import dev.vez.domain.message.FailedAttempt;
 import dev.vez.domain.message.FailureHistory;
+import dev.vez.domain.message.JobRef;
 import dev.vez.domain.message.MessageMetadata;
 import dev.vez.domain.message.Place;
+import dev.vez.domain.message.RowKind;
+import dev.vez.domain.message.UniqueKeyClaim;
 import dev.vez.domain.queue.state.Flow;
 import dev.vez.domain.queue.state.GroupState;
 import dev.vez.domain.queue.state.MessageQueue;
@@ -18,23 +21,17 @@ public final class MessageChanges {
   private final GroupState group;
   private final WaitingMessages waiting;
   private final DeadLetters deadLetters;
-  private final UniqueKeyClaims claims;
-  private final KeyedMessages keyedMessages;
-  private final BatchChanges batches;
+  private final Cancellations cancellations;
 
   public MessageChanges(
       GroupState group,
       WaitingMessages waiting,
       DeadLetters deadLetters,
-      UniqueKeyClaims claims,
-      KeyedMessages keyedMessages,
-      BatchChanges batches) {
+      Cancellations cancellations) {
     this.group = group;
     this.waiting = waiting;
     this.deadLetters = deadLetters;
-    this.claims = claims;
-    this.keyedMessages = keyedMessages;
-    this.batches = batches;
+    this.cancellations = cancellations;
   }
 
   public ChangeMessage.Outcome apply(ChangeMessage command) {
@@ -65,10 +62,10 @@ public final class MessageChanges {
   }
 
   private ChangeMessage.Outcome retry(WaitingMessage found) {
-    if (found.place() instanceof Place.Delayed && found.place().kind().becomesPending()) {
+    if (found.place() instanceof Place.Delayed && waiting.isDelayed(found)) {
       waiting.endDelay(found);
     } else if (Place.isPending(found.place())
-        && found.message().isRetry()
+        && (found.message().isRetry() || found.message().setbacks().isSnoozed())
         && waiting.lanes.isPaused(found.flow(), found.message().lane())) {
       waiting.lanes.endPause(found.flow(), Place.laneOf(found.place()));
     } else {
@@ -78,11 +75,12 @@ public final class MessageChanges {
   }
 
   private ChangeMessage.Outcome delete(WaitingMessage found) {
-    switch (found.place().kind()) {
-      case FOLLOW_UP -> batches.delete(found);
-      case SCHEDULE ->
-          keyedMessages.cancel(found.flow().queue, found.message().traits().uniqueKey());
-      case MESSAGE, DEAD_LETTER, RESULT -> waiting.end(found, Ending.CANCELLED);
+    if (found.message().traits().isDeclared()) {
+      return new ChangeMessage.NotApplicable();
+    } else if (found.place().kind() == RowKind.SCHEDULE) {
+      cancellations.cancel(found.flow().queue, JobRef.ofId(found.message().id()));
+    } else {
+      waiting.end(found, Ending.CANCELLED);
     }
     return new ChangeMessage.Changed();
   }
@@ -93,7 +91,7 @@ public final class MessageChanges {
     if (target == null || !found.place().kind().becomesPending()) {
       return new ChangeMessage.NotApplicable();
     }
-    if (claims.endingOf(found) == Ending.CANCELLED) {
+    if (waiting.endingOf(found) == Ending.CANCELLED) {
       return delete(found); // A redrive must not bring it back.
     }
     MessageMetadata stored = found.message();
@@ -105,7 +103,7 @@ public final class MessageChanges {
       return new ChangeMessage.EntryFull();
     }
     waiting.remove(found);
-    waiting.endRetryPause(found);
+
     MessageMetadata message = stored;
     if (storedAttempts == 0) {
       history =
@@ -129,6 +127,10 @@ public final class MessageChanges {
             new SweepTask.Redrive(owner, 1, null, null, 0, /* isForAll= */ false, ""));
     if (source == null || source == found.flow().queue || !Place.isPending(found.place())) {
       return new ChangeMessage.NotApplicable();
+    }
+    UniqueKeyClaim rival = deadLetters.rivalOf(found.message(), source);
+    if (rival != null) {
+      return new ChangeMessage.KeyHeld(rival);
     }
     if (!deadLetters.hasRoom()) {
       return new ChangeMessage.EntryFull();

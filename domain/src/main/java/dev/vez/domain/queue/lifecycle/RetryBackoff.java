@@ -3,6 +3,7 @@ package dev.vez.domain.queue.lifecycle;
 import dev.vez.domain.id.MessageId;
 import dev.vez.domain.message.MessageMetadata;
 import dev.vez.domain.message.Setbacks;
+import java.util.List;
 
 /**
  * The delays that the broker chooses (backoff with jitter). They are random, so that messages that
@@ -11,9 +12,6 @@ import dev.vez.domain.message.Setbacks;
  */
 final class RetryBackoff {
 
-  private static final long FIRST_MILLIS = 1_000;
-  private static final int DOUBLINGS_MAX = 32;
-
   private static final long DECLINE_MILLIS_MAX = 30_000;
   private static final long FIRST_LOSS_MILLIS = 2_000;
   private static final long LONG_MILLIS = 600_000;
@@ -21,19 +19,14 @@ final class RetryBackoff {
   private RetryBackoff() {}
 
   /**
-   * Returns the retry delay in milliseconds if neither the worker nor a script has chosen one: none
-   * after the first failed attempt, and then 1, 2, 4 seconds and so on, each up to a quarter
-   * shorter.
+   * Returns the retry delay in milliseconds if no verdict has chosen one. It is up to a quarter
+   * shorter than the delay for the attempt.
    *
    * @param message the message, whose last attempt is already counted
-   * @param maxMillis 0 or greater
+   * @param delays for the first retry, the second, and so on; the last one repeats
    */
-  static long delayMillis(MessageMetadata message, long maxMillis) {
-    int delaysBefore = message.attempts() - 2;
-    if (delaysBefore < 0) {
-      return 0;
-    }
-    long delay = Math.min(FIRST_MILLIS << Math.min(delaysBefore, DOUBLINGS_MAX), maxMillis);
+  static long delayMillis(MessageMetadata message, List<Long> delays) {
+    long delay = delays.get(Math.clamp(message.attempts() - 1L, 0, delays.size() - 1));
     long random = message.id().low() >>> (message.attempts() % Integer.SIZE) & 0xff;
     return delay - delay * random / (4 * 0x100);
   }

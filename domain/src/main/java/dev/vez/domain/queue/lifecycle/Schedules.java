@@ -1,11 +1,11 @@
 package dev.vez.domain.queue.lifecycle;
 
-import dev.vez.domain.command.CancelMessages;
 import dev.vez.domain.command.ChangeMessage;
 import dev.vez.domain.command.ChangeSchedule;
 import dev.vez.domain.command.CommandOutcome;
 import dev.vez.domain.command.RunSchedules;
 import dev.vez.domain.effect.ScheduleDue;
+import dev.vez.domain.id.MessageId;
 import dev.vez.domain.id.MessagePosition;
 import dev.vez.domain.message.Bytes;
 import dev.vez.domain.message.MessageMetadata;
@@ -13,16 +13,15 @@ import dev.vez.domain.message.MessageTraits;
 import dev.vez.domain.message.NewMessage;
 import dev.vez.domain.message.Place;
 import dev.vez.domain.message.Publication;
-import dev.vez.domain.message.Recurrence;
 import dev.vez.domain.message.RowKind;
 import dev.vez.domain.queue.state.Flow;
 import dev.vez.domain.queue.state.GroupState;
 import dev.vez.domain.queue.state.MessageQueue;
 import dev.vez.domain.queue.state.TenantStorage;
 import dev.vez.domain.queue.stats.ActivityListener;
+import dev.vez.domain.record.JobDetails.Schedule;
 import dev.vez.domain.record.PayloadRecord;
-import dev.vez.domain.record.UniqueKeyState;
-import dev.vez.domain.record.UniqueKeyState.Schedule;
+import dev.vez.domain.record.RecordKey;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -38,28 +37,42 @@ public final class Schedules {
 
   private final GroupState group;
   private final WaitingMessages waiting;
-  private final UniqueKeyIndex uniqueKeys;
+  private final JobIndex jobs;
   private final EndedMessages ended;
   private final KeyedMessages keyedMessages;
+  private final ScheduleRegistry registry;
+  private final RunContents contents;
 
   public Schedules(
       GroupState group,
       WaitingMessages waiting,
-      UniqueKeyIndex uniqueKeys,
+      JobIndex jobs,
       EndedMessages ended,
-      KeyedMessages keyedMessages) {
+      KeyedMessages keyedMessages,
+      ScheduleRegistry registry,
+      RunContents contents) {
     this.group = group;
     this.waiting = waiting;
-    this.uniqueKeys = uniqueKeys;
+    this.jobs = jobs;
     this.ended = ended;
     this.keyedMessages = keyedMessages;
+    this.registry = registry;
+    this.contents = contents;
   }
 
   /**
-   * Creates or replaces a schedule whose payload is already written. If the rule is unchanged apart
-   * from its jitter, the schedule keeps the planned time of its next run.
+   * Creates or changes a schedule whose payload is already written. A changed schedule keeps its ID
+   * and its unfinished run. It also keeps the planned time of its next run if the times of its rule
+   * are the same, or if that time has passed.
+   *
+   * @return the ID of the schedule
    */
-  public void publish(Flow flow, MessageMetadata message, Publication.Schedule publication) {
+  public MessageId publish(
+      Flow flow, MessageMetadata message, Publication.Schedule publication, Bytes content) {
+    MessageQueue queue = flow.queue;
+    String key = publication.uniqueKey();
+    WaitingMessage row = keyedMessages.freeKey(queue, key);
+    Schedule earlier = row == null ? null : scheduleOf(queue, key);
     Schedule schedule =
         new Schedule(
             publication.rule(),
@@ -67,37 +80,29 @@ public final class Schedules {
             group.logTimeMicros()
                 + (publication.firstDelayMillis() + publication.rule().offsetMillis()) * 1_000,
             message.publishedAtMillis() + publication.firstDelayMillis(),
-            Schedule.Runs.NONE,
-            /* isPaused= */ false,
-            /* requestedMicros= */ 0);
-    Schedule earlier = scheduleOf(flow.queue, publication.uniqueKey());
+            earlier == null ? Schedule.Runs.NONE : earlier.runs(),
+            earlier == null ? registry.takePause(queue.id, key) : earlier.isPaused(),
+            earlier == null ? 0 : earlier.requestedMicros());
     if (earlier != null) {
-      schedule =
-          schedule
-              .with(earlier.runs())
-              .withPaused(earlier.isPaused())
-              .requestedAt(earlier.requestedMicros());
-      if (hasSameRule(earlier, publication.rule()) || isHeldByJitter(earlier)) {
+      if (earlier.rule().hasSameTimes(publication.rule())
+          || earlier.plannedMicros() <= group.logTimeMicros()) {
         schedule = schedule.plannedAt(earlier.plannedMicros(), earlier.plannedMillis());
       } else if (publication.rule().isInterval() && earlier.runs().lastMillis() > 0) {
         schedule = afterLastRun(schedule);
       }
-      if (!isUnchanged(flow.queue, publication, message.payloadHash())) {
-        keyedMessages.cancelRetryingRun(flow.queue, publication.uniqueKey());
-      }
     }
-    keyedMessages.replace(flow.queue, publication.uniqueKey());
-    MessageTraits traits = new MessageTraits(publication.uniqueKey(), 0, 0);
-    put(flow, message.published(), message.with(traits, message.publishedAtMillis()), schedule);
-  }
-
-  private static boolean hasSameRule(Schedule earlier, Recurrence rule) {
-    return earlier.rule().withJitter(0).equals(rule.withJitter(0));
-  }
-
-  /** Whether the next run would have started by now without jitter. A new rule must not drop it. */
-  private boolean isHeldByJitter(Schedule schedule) {
-    return schedule.rule().offsetMillis() > 0 && schedule.plannedMicros() <= group.logTimeMicros();
+    MessageMetadata stored =
+        message.with(new MessageTraits(key, 0, 0).withTracking(message.traits().tracking()));
+    if (row == null) {
+      jobs.add(queue, stored);
+    } else {
+      waiting.remove(row);
+      ended.removeOutdatedPayload(queue, row.message());
+      stored = stored.withContent(row.message().id(), stored.payloadHash());
+    }
+    contents.published(queue, stored, content);
+    put(flow, stored.published(), stored, schedule);
+    return stored.id();
   }
 
   /** Counts a new interval from the last run. If that time has passed, the schedule is due now. */
@@ -107,22 +112,27 @@ public final class Schedules {
     return schedule.plannedAt(group.logTimeMicros() + millis * 1_000, group.wallMillis() + millis);
   }
 
-  /** Whether a queue already has this schedule, with the same rule and content. */
+  /** Whether a queue already has this declared schedule, with the same rule and content. */
   public boolean isUnchanged(
       MessageQueue queue, Publication.Schedule publication, long payloadHash) {
     WaitingMessage row = find(queue, publication.uniqueKey());
     Schedule schedule = scheduleOf(queue, publication.uniqueKey());
     return row != null
         && schedule != null
+        && row.message().traits().isDeclared()
         && row.message().payloadHash() == payloadHash
         && schedule.rule().equals(publication.rule())
         && schedule.ttlMillis() == publication.ttlMillis();
   }
 
-  /** Cancels the schedule with a key. Returns false if there is none. */
-  public boolean cancel(MessageQueue queue, String uniqueKey) {
-    return find(queue, uniqueKey) != null
-        && keyedMessages.cancel(queue, uniqueKey) == CancelMessages.Result.CANCELLED;
+  /** Ends the declared schedule with a key, but not its run. Returns false if there is none. */
+  public boolean undeclare(MessageQueue queue, String uniqueKey) {
+    WaitingMessage row = find(queue, uniqueKey);
+    if (row == null || !row.message().traits().isDeclared()) {
+      return false;
+    }
+    waiting.end(row, Ending.CANCELLED);
+    return true;
   }
 
   /** Runs a schedule now, pauses it or resumes it. */
@@ -132,24 +142,33 @@ public final class Schedules {
     WaitingMessage row = queue == null ? null : find(queue, key);
     Schedule schedule = queue == null ? null : scheduleOf(queue, key);
     if (row == null || schedule == null) {
-      return new ChangeMessage.NotFound();
+      return command.action() == ChangeSchedule.Action.RESUME
+              && queue != null
+              && registry.takePause(queue.id, key)
+          ? new ChangeMessage.Changed()
+          : new ChangeMessage.NotFound();
     }
     if (command.action() == ChangeSchedule.Action.RUN_NOW) {
       return runNow(row, key, schedule);
     }
-    uniqueKeys.setState(
-        row.flow().queue,
-        key,
-        schedule.withPaused(command.action() == ChangeSchedule.Action.PAUSE));
+    Schedule changed = schedule.withPaused(command.action() == ChangeSchedule.Action.PAUSE);
+    jobs.setDetails(row.flow().queue, row.message().id(), changed);
+    askAtOnceIfBehind(row, changed);
     return new ChangeMessage.Changed();
   }
 
+  /** A run that waits for a time continues at once, instead of an extra run. */
   private ChangeMessage.Outcome runNow(WaitingMessage row, String key, Schedule schedule) {
-    keyedMessages.cancelRetryingRun(row.flow().queue, key);
-    if (isRunning(row.flow().queue, key)) {
-      return new ChangeMessage.NotApplicable();
-    }
-    if (schedule.requestedMicros() == 0) {
+    MessageQueue queue = row.flow().queue;
+    JobIndex.Job run = jobs.newest(queue, Schedule.runKeyOf(key));
+    if (run != null) {
+      WaitingMessage delayed =
+          queue.leaseOf(run.record()) == null ? waiting.find(queue, run) : null;
+      if (delayed == null || !waiting.isDelayed(delayed)) {
+        return new ChangeMessage.NotApplicable();
+      }
+      waiting.endDelay(delayed);
+    } else if (schedule.requestedMicros() == 0) {
       waiting.remove(row);
       put(
           row.flow(),
@@ -158,6 +177,32 @@ public final class Schedules {
           schedule.requestedAt(group.logTimeMicros()));
     }
     return new ChangeMessage.Changed();
+  }
+
+  /** Lets the schedules that are catching up continue, if the entry has ended their runs. */
+  public void continueCatchingUp() {
+    while (!ended.idleSchedules.isEmpty()) {
+      RecordKey.OfUniqueKey key = ended.idleSchedules.removeFirst();
+      MessageQueue queue = group.queue(key.queue());
+      Schedule schedule = queue == null ? null : scheduleOf(queue, key.uniqueKey());
+      WaitingMessage row =
+          queue != null && schedule != null && schedule.catchesUp()
+              ? find(queue, key.uniqueKey())
+              : null;
+      if (row != null && schedule != null) {
+        askAtOnceIfBehind(row, schedule);
+      }
+    }
+  }
+
+  private void askAtOnceIfBehind(WaitingMessage row, Schedule schedule) {
+    long now = group.logTimeMicros();
+    if (schedule.rule().catchUpMillis() > 0
+        && schedule.dueMicros() <= now
+        && row.place().micros() > now) {
+      waiting.remove(row);
+      put(row.flow(), group.entry.nextPosition(), row.message(), schedule);
+    }
   }
 
   /** Returns the row of a schedule; null if there is none, or its tenant is being cancelled. */
@@ -172,8 +217,8 @@ public final class Schedules {
     Schedule schedule = scheduleOf(flow.queue, row.message().traits().uniqueKey());
     if (schedule == null) {
       // The salvage of a damaged store has lost the rule.
-      ended.end(flow.queue, row.message(), Ending.CANCELLED);
-    } else if (!(row.isCancelledWithTenant() && waiting.endIfCancelled(row))) {
+      ended.end(flow, row.message(), Ending.CANCELLED);
+    } else if (!waiting.endIfCancelled(row)) {
       Place later = new Place.Delayed(group.logTimeMicros() + ASK_AGAIN_MICROS, RowKind.SCHEDULE);
       waiting.put(flow, later, row.position(), row.message());
       group.entry.effect(new ScheduleDue(flow.queue.id, flow.tenant, row.message(), schedule));
@@ -187,25 +232,27 @@ public final class Schedules {
       return new CommandOutcome.QueueNotFound();
     }
     int started = 0;
-    int skipped = 0;
+    long skipped = 0;
     for (RunSchedules.Answer answer : command.answers()) {
       Schedule schedule = scheduleOf(queue, answer.uniqueKey());
-      if (schedule == null) {
+      WaitingMessage row = find(queue, answer.uniqueKey());
+      if (schedule == null
+          || row == null
+          || !row.message().published().equals(answer.version())
+          || schedule.askMicros() != answer.dueMicros()
+          || (schedule.requestedMicros() != 0 && answer.run() == null)) {
         continue;
       }
-      WaitingMessage row =
-          waiting.find(queue, Objects.requireNonNull(uniqueKeys.find(queue, answer.uniqueKey())));
-      boolean isExtra = schedule.requestedMicros() != 0;
-      NewMessage run = schedule.isPaused() && !isExtra ? null : answer.run();
-      if (!hasSameId(row, answer)
-          || !hasSameTime(schedule, answer)
-          || row.isCancelledWithTenant()
-          || (run != null
-              && !group.quotas.allowsTenant(queue, run.tenant(), command.tenantBytesMax()))) {
+      NewMessage run = schedule.isPaused() && schedule.requestedMicros() == 0 ? null : answer.run();
+      if (run != null
+          && !group.quotas.allowsTenant(queue, run.tenant(), command.tenantBytesMax())) {
         continue;
       }
       Flow flow = run == null ? row.flow() : follow(row, run);
-      if (run != null && !isExtra && isPostponed(flow, run)) {
+      boolean isRunning = jobs.newest(queue, Schedule.runKeyOf(answer.uniqueKey())) != null;
+      Step step = stepOf(schedule, answer, isRunning);
+      if (step == null
+          || (run != null && schedule.requestedMicros() == 0 && isPostponed(flow, run))) {
         if (flow != row.flow()) {
           // Under its old tenant, the schedule would look overdue while the new one is paused.
           waiting.remove(row);
@@ -214,21 +261,59 @@ public final class Schedules {
         continue;
       }
       waiting.remove(row);
-      Schedule.Runs runs = schedule.runs();
-      if (run != null && isRunning(queue, answer.uniqueKey())) {
-        runs = runs.afterSkip();
-        skipped++;
-      } else if (run != null) {
-        start(flow, row.message(), run);
-        runs =
-            new Schedule.Runs(
-                isExtra ? group.wallMillis() : schedule.plannedMillis(), runs.skipped(), 0);
+      if (step.startsRun()) {
+        start(flow, row.message(), Objects.requireNonNull(run));
         started++;
       }
-      Schedule next = isExtra && run != null ? schedule.requestedAt(0) : next(schedule, answer);
-      put(flow, group.entry.nextPosition(), row.message(), next.with(runs));
+      skipped += step.next().runs().skipped() - schedule.runs().skipped();
+      put(flow, group.entry.nextPosition(), row.message(), step.next());
     }
     return new RunSchedules.Ran(started, skipped);
+  }
+
+  /** What a due schedule does. Each planned time that it passes starts a run, or is skipped. */
+  private record Step(boolean startsRun, Schedule next) {}
+
+  /** Returns null if the schedule stays due, until its unfinished run has ended. */
+  private @Nullable Step stepOf(Schedule schedule, RunSchedules.Answer answer, boolean isRunning) {
+    Schedule.Runs runs = schedule.runs();
+    if (schedule.requestedMicros() != 0) {
+      return new Step(
+          !isRunning,
+          schedule
+              .requestedAt(0)
+              .with(
+                  isRunning
+                      ? runs.afterSkips(1, true)
+                      : new Schedule.Runs(group.wallMillis(), runs.skipped(), 0)));
+    }
+    long lateMicros = group.logTimeMicros() - schedule.dueMicros();
+    long windowMicros = schedule.rule().catchUpMillis() * 1_000;
+    long everyMicros = schedule.rule().everyMillis() * 1_000;
+    boolean isInterval = schedule.rule().isInterval();
+    long missed = isInterval ? lateMicros / everyMicros : answer.missed();
+    // The last time that has passed always gets a run, as it would without catching up.
+    long tooOld =
+        isInterval && schedule.catchesUp()
+            ? Math.clamp(Math.ceilDiv(lateMicros - windowMicros, everyMicros), 0, missed)
+            : 0;
+    if (answer.run() == null || tooOld > 0) {
+      long count = isInterval ? tooOld : missed;
+      return new Step(
+          false, advance(schedule, answer, count).with(runs.afterSkips(count, isRunning)));
+    }
+    if (schedule.catchesUp()) {
+      if (isRunning && lateMicros <= windowMicros) {
+        return null;
+      }
+      missed = isInterval ? 0 : missed;
+    }
+    Schedule next = advance(schedule, answer, 1 + missed);
+    return isRunning || schedule.isPaused()
+        ? new Step(false, next.with(runs.afterSkips(1 + missed, !schedule.isPaused())))
+        : new Step(
+            true,
+            next.with(new Schedule.Runs(schedule.plannedMillis(), runs.skipped() + missed, 0)));
   }
 
   /**
@@ -258,22 +343,6 @@ public final class Schedules {
             && ((Publication.Message) run.publication()).ttlMillis() > 0);
   }
 
-  private static boolean hasSameId(WaitingMessage row, RunSchedules.Answer answer) {
-    return row.message().id().equals(answer.schedule());
-  }
-
-  private static boolean hasSameTime(Schedule schedule, RunSchedules.Answer answer) {
-    return schedule.askMicros() == answer.dueMicros();
-  }
-
-  /**
-   * Whether a run has not ended. It may be one that was redriven, or of an earlier schedule with
-   * this key.
-   */
-  private boolean isRunning(MessageQueue queue, String scheduleKey) {
-    return uniqueKeys.find(queue, Schedule.runKeyOf(scheduleKey)) != null;
-  }
-
   /** Publishes a run with its schedule's payload, whatever the backlog. */
   private void start(Flow flow, MessageMetadata schedule, NewMessage run) {
     MessageQueue queue = flow.queue;
@@ -284,7 +353,9 @@ public final class Schedules {
     var options = (Publication.Message) run.publication(); // A run is always an ordinary message.
     keyedMessages.publish(
         flow,
-        run.metadata().publishedAt(position, schedule.payloadHash()),
+        run.with(Objects.requireNonNull(schedule.traits().tracking()).undeclared())
+            .metadata()
+            .publishedAt(position, schedule.payloadHash()),
         new Publication.Message(
             options.delayMillis(),
             options.ttlMillis(),
@@ -293,15 +364,13 @@ public final class Schedules {
     group.report(ActivityListener.Event.PUBLISHED, flow, "");
   }
 
-  /** An interval keeps its phase. Times that were missed in an outage are left out. */
-  private Schedule next(Schedule schedule, RunSchedules.Answer answer) {
-    long now = group.logTimeMicros();
+  /** Passes planned times. An interval keeps its phase; for cron, the leader has counted them. */
+  private Schedule advance(Schedule schedule, RunSchedules.Answer answer, long times) {
     if (!schedule.rule().isInterval()) {
-      return schedule.dueAt(now + answer.delayMillis() * 1_000, answer.nextMillis());
+      long dueMicros = Math.max(1, group.logTimeMicros() + answer.delayMillis() * 1_000);
+      return schedule.dueAt(dueMicros, answer.nextMillis());
     }
-    long every = schedule.rule().everyMillis();
-    long millis = ((now - schedule.dueMicros()) / (every * 1_000) + 1) * every;
-    long dueMicros = schedule.dueMicros() + millis * 1_000;
+    long dueMicros = schedule.dueMicros() + times * schedule.rule().everyMillis() * 1_000;
     return schedule.dueAt(
         dueMicros, group.wallMillisAt(dueMicros) - schedule.rule().offsetMillis());
   }
@@ -310,12 +379,11 @@ public final class Schedules {
       Flow flow, MessagePosition position, MessageMetadata message, Schedule schedule) {
     long dueMicros = Math.max(group.logTimeMicros(), schedule.askMicros());
     waiting.put(flow, new Place.Delayed(dueMicros, RowKind.SCHEDULE), position, message);
-    uniqueKeys.setState(flow.queue, message.traits().uniqueKey(), schedule);
+    jobs.setDetails(flow.queue, message.id(), schedule);
   }
 
   private @Nullable Schedule scheduleOf(MessageQueue queue, String uniqueKey) {
-    UniqueKeyIndex.Holder holder = uniqueKeys.find(queue, uniqueKey);
-    UniqueKeyState state = holder == null ? UniqueKeyState.NONE : holder.record().state();
-    return state instanceof Schedule schedule ? schedule : null;
+    JobIndex.Job job = jobs.newest(queue, uniqueKey);
+    return job != null && job.record().details() instanceof Schedule schedule ? schedule : null;
   }
 }

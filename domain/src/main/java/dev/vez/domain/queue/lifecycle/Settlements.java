@@ -92,22 +92,21 @@ public final class Settlements {
   /** Ends a job as succeeded, although its lease has expired. */
   public void ack(WaitingMessage job, Bytes result) {
     waiting.remove(job);
-    ended.end(job.flow().queue, job.message(), Ending.ACKED, result);
+    ended.end(job.flow(), job.message(), Ending.ACKED, result);
     group.report(ActivityListener.Event.SUCCEEDED, job.flow(), "");
   }
 
-  /** Ends a cancelled or replaced job without success, although its worker has acked it. */
-  public void drop(Lease lease, WorkReport report) {
-    leases.end(lease, report);
-    ended.endSuperseded(lease, lease.message);
-    throttler.correct(lease, report.used());
+  /** Ends a cancelled job without waiting for its worker. */
+  public void drop(Lease lease) {
+    leases.end(lease, WorkReport.NONE);
+    ended.endSuperseded(lease, lease.message());
   }
 
   /** Tells a job to stop, and removes its message at once. */
   public void erase(Lease lease) {
     leases.stop(lease, /* isCancelled= */ true);
     leases.end(lease, WorkReport.NONE);
-    ended.end(lease.flow.queue, lease.message, Ending.ERASED);
+    ended.end(lease.flow, lease.message(), Ending.ERASED);
   }
 
   public CommandOutcome ackReturned(AckReturnedMessage command) {
@@ -142,7 +141,7 @@ public final class Settlements {
     if (command.verdict() instanceof NackVerdict.Pause(_, var sharedLimit, var isFromWorker, _)
         && isFromWorker
         && sharedLimit != null
-        && !lease.message.sharedLimits().contains(sharedLimit)) {
+        && !lease.message().sharedLimits().contains(sharedLimit)) {
       return new NackMessage.UnknownLimit(sharedLimit);
     }
     NackMessage.Outcome outcome = failedDeliveries.nacked(lease, command);
@@ -235,7 +234,7 @@ public final class Settlements {
       failedDeliveries.stopped(lease, FailedAttempt.Kind.NACKED);
     } else {
       leases.endUnused(lease);
-      waiting.putBack(lease, lease.message);
+      waiting.putBack(lease, lease.message());
     }
   }
 

@@ -24,7 +24,9 @@ public record WaitingMessage(
   /** Whether a cancellation of its tenant has begun, and has not reached the row yet. */
   public boolean isCancelledWithTenant() {
     Sweep cancellation = flow.queue.sweeps.cancellationOf(flow, position);
-    return cancellation != null && !(cancellation.task().isReset() && place.kind().survivesPurge());
+    return cancellation != null
+        && !(cancellation.task().isReset() && place.kind().survivesPurge())
+        && !message.traits().isDeclared();
   }
 
   StateRecord toRecord() {

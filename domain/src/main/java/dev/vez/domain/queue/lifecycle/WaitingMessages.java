@@ -2,7 +2,9 @@ package dev.vez.domain.queue.lifecycle;
 
 import dev.vez.domain.id.MessagePosition;
 import dev.vez.domain.id.QueueId;
+import dev.vez.domain.message.BatchRef;
 import dev.vez.domain.message.MessageMetadata;
+import dev.vez.domain.message.MessageTraits;
 import dev.vez.domain.message.Place;
 import dev.vez.domain.message.RowKind;
 import dev.vez.domain.queue.backlog.Backlog;
@@ -11,25 +13,26 @@ import dev.vez.domain.queue.state.Flow;
 import dev.vez.domain.queue.state.GroupState;
 import dev.vez.domain.queue.state.Lease;
 import dev.vez.domain.queue.state.MessageQueue;
+import dev.vez.domain.record.JobRecord;
 import dev.vez.domain.record.LaneMessageRecord;
 import dev.vez.domain.record.MessageRecord;
 import dev.vez.domain.record.StateReader;
 import dev.vez.domain.record.StateRecord;
 import dev.vez.domain.record.Sweep;
-import dev.vez.domain.record.UniqueKeyRecord;
 import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Puts, reads and removes messages in each {@link Place}, and keeps their unique keys up to date.
+ * Puts, reads and removes messages in each {@link Place}, and keeps the {@link JobIndex} up to
+ * date.
  */
 public final class WaitingMessages {
 
   private final GroupState group;
   private final Backlog backlog;
   final Lanes lanes;
-  private final UniqueKeyIndex uniqueKeys;
+  private final JobIndex jobs;
   private final EndedMessages ended;
   private final BatchMembers members;
 
@@ -37,13 +40,13 @@ public final class WaitingMessages {
       GroupState group,
       Backlog backlog,
       Lanes lanes,
-      UniqueKeyIndex uniqueKeys,
+      JobIndex jobs,
       EndedMessages ended,
       BatchMembers members) {
     this.group = group;
     this.backlog = backlog;
     this.lanes = lanes;
-    this.uniqueKeys = uniqueKeys;
+    this.jobs = jobs;
     this.ended = ended;
     this.members = members;
   }
@@ -57,7 +60,7 @@ public final class WaitingMessages {
     if (Place.isPending(place) && message.lane().isActive()) {
       MessageMetadata inLane = message.inLaneAt(position);
       lanes.put(flow, inLane);
-      uniqueKeys.put(flow, Place.pendingOf(inLane), position, inLane);
+      jobs.put(flow, Place.pendingOf(inLane), position, inLane);
       return;
     }
     if (place instanceof Place.Pending) {
@@ -65,7 +68,7 @@ public final class WaitingMessages {
     } else {
       writeDelayed(group, new WaitingMessage(flow, place, position, message));
     }
-    uniqueKeys.put(flow, place, position, message);
+    jobs.put(flow, place, position, message);
   }
 
   /**
@@ -111,40 +114,50 @@ public final class WaitingMessages {
    * the key.
    */
   @Nullable WaitingMessage find(MessageQueue queue, String uniqueKey, RowKind kind) {
-    UniqueKeyIndex.Holder holder = uniqueKeys.find(queue, uniqueKey);
-    return holder == null || holder.record().place().kind() != kind ? null : find(queue, holder);
+    JobIndex.Job job = jobs.newest(queue, uniqueKey);
+    return job == null || job.kind() != kind ? null : find(queue, job);
   }
 
-  /** Returns the row to which a unique key refers. The message must not have a lease. */
-  WaitingMessage find(MessageQueue queue, UniqueKeyIndex.Holder holder) {
-    UniqueKeyRecord at = holder.record();
+  /** Returns the follow-up of a batch, or null if it no longer waits. */
+  @Nullable WaitingMessage findFollowUp(BatchRef batch) {
+    MessageQueue queue = group.queue(batch.queue());
+    JobIndex.Job job = queue == null ? null : jobs.find(queue, batch.id());
+    return queue != null && job != null && job.kind() == RowKind.FOLLOW_UP
+        ? find(queue, job)
+        : null;
+  }
+
+  /** Returns the row of a job that has no lease. */
+  WaitingMessage find(MessageQueue queue, JobIndex.Job job) {
+    JobRecord at = job.record();
     Flow flow = Objects.requireNonNull(queue.flow(at.tenant()));
-    MessageMetadata message = holder.message();
+    MessageMetadata message = job.message();
     return message == null
         ? Objects.requireNonNull(find(flow, at.place(), at.position()))
         : new WaitingMessage(flow, at.place(), at.position(), message);
   }
 
-  /**
-   * Replaces a pending message by another one, which gets its position. The flow keeps its turn.
-   */
+  /** Replaces a message by one that gets its place and its position. The flow keeps its turn. */
   void replaceInPlace(WaitingMessage earlier, MessageMetadata message) {
-    MessageMetadata placed = message.inLaneAt(earlier.position());
+    if (earlier.place() instanceof Place.Delayed) {
+      remove(earlier);
+      put(earlier.flow(), earlier.place(), earlier.position(), message);
+      return;
+    }
+    MessageMetadata placed =
+        earlier.place() instanceof Place.InLane ? message.inLaneAt(earlier.position()) : message;
     if (earlier.place() instanceof Place.InLane) {
       lanes.replace(earlier.flow(), earlier.message(), placed);
     } else {
       backlog.replace(earlier.flow(), (MessageRecord) earlier.toRecord(), placed);
     }
-    uniqueKeys.put(earlier.flow(), earlier.place(), earlier.position(), placed);
+    jobs.put(earlier.flow(), earlier.place(), earlier.position(), placed);
   }
 
   /** Removes a message from its queue. */
   public void end(WaitingMessage waiting, Ending ending) {
     remove(waiting);
-    if (ending == Ending.CANCELLED || ending == Ending.PURGED || ending == Ending.ERASED) {
-      endRetryPause(waiting);
-    }
-    ended.end(waiting.flow().queue, waiting.message(), ending);
+    ended.end(waiting.flow(), waiting.message(), ending);
   }
 
   /**
@@ -152,13 +165,17 @@ public final class WaitingMessages {
    * the order.
    */
   public boolean awaitsRetry(WaitingMessage row) {
-    return row.message().isRetry()
-        && (row.place() instanceof Place.Delayed
-            ? row.place().kind().becomesPending()
-            : lanes.hasRetryPause(row.flow(), row.message().lane()));
+    return row.message().isRetry() && isDelayed(row);
   }
 
-  /** Ends the wait of a message that is scheduled or {@linkplain #awaitsRetry awaits a retry}. */
+  /** Whether a message waits for a time: that of its delay, its snooze or its retry. */
+  boolean isDelayed(WaitingMessage row) {
+    return row.place() instanceof Place.Delayed
+        ? row.place().kind() == RowKind.MESSAGE
+        : lanes.isPausedBy(row.flow(), row.message());
+  }
+
+  /** Ends the wait of a message that {@link #isDelayed}. */
   public void endDelay(WaitingMessage row) {
     if (row.place() instanceof Place.Delayed) {
       MessageMetadata message = row.message();
@@ -167,17 +184,7 @@ public final class WaitingMessages {
       remove(row);
       makePending(row, message.with(message.traits(), dueMillis));
     } else {
-      endRetryPause(row);
-    }
-  }
-
-  /**
-   * Lets the lane or flow continue if it waits for the retry of this message. Failed messages that
-   * ran concurrently share one pause.
-   */
-  void endRetryPause(WaitingMessage row) {
-    if (!(row.place() instanceof Place.Delayed) && awaitsRetry(row)) {
-      lanes.endRetryPause(row.flow(), row.message().lane());
+      lanes.endRetryPause(row.flow(), row.message());
     }
   }
 
@@ -204,8 +211,18 @@ public final class WaitingMessages {
 
   private boolean dropFirst(Flow flow, boolean isInTurn, Ending ending) {
     lanes.dropFirst(flow);
-    ended.end(flow.queue, backlog.removeFirst(flow, isInTurn), ending);
+    ended.end(flow, backlog.removeFirst(flow, isInTurn), ending);
     return true;
+  }
+
+  /**
+   * Moves the first pending message of a flow to a delayed row that has its position. This costs
+   * the flow as much as a delivery.
+   */
+  void setAsideFirst(Flow flow, Place place) {
+    MessagePosition position = backlog.peekFirst(flow).pendingSince();
+    lanes.dropFirst(flow);
+    put(flow, place, position, backlog.removeFirst(flow, /* isInTurn= */ true));
   }
 
   private boolean isFirstErased(Flow flow) {
@@ -218,24 +235,24 @@ public final class WaitingMessages {
             RowKind.MESSAGE);
   }
 
-  /**
-   * Whether a message will never be delivered, because it has expired or its batch is cancelled.
-   */
-  boolean isObsolete(MessageMetadata message) {
-    return message.traits().hasExpired(group.logTimeMicros())
-        || members.isCancelled(message.traits().batch());
+  /** Returns how a message ends that will never be delivered; null for any other message. */
+  @Nullable Ending endingOf(MessageTraits message) {
+    if (members.isCancelled(message)) {
+      return Ending.CANCELLED;
+    }
+    return message.hasExpired(group.logTimeMicros()) ? Ending.EXPIRED : null;
+  }
+
+  /** Returns how a row ends that only waits for its removal; null for any other row. */
+  @Nullable Ending endingOf(WaitingMessage row) {
+    if (row.place().kind().hasEnded()) {
+      return Ending.FORGOTTEN;
+    }
+    return row.isCancelledWithTenant() ? Ending.CANCELLED : endingOf(row.message().traits());
   }
 
   private boolean isFirstOfCancelledBatch(Flow flow) {
-    return flow.pending() > 0 && members.isCancelled(backlog.peekFirst(flow).traits().batch());
-  }
-
-  /**
-   * Whether a purge can remove a row that it has read from the store. A cancelled batch must stay,
-   * or its members would run after all.
-   */
-  public boolean isPurgeable(WaitingMessage row) {
-    return !members.isCancelledFollowUp(row);
+    return flow.pending() > 0 && members.isCancelled(backlog.peekFirst(flow).traits());
   }
 
   /**
@@ -244,10 +261,13 @@ public final class WaitingMessages {
    */
   boolean endIfCancelled(WaitingMessage removed) {
     MessageQueue queue = removed.flow().queue;
-    Sweep cancellation = queue.sweeps.cancellationOf(removed.flow(), removed.position());
+    Sweep cancellation =
+        removed.isCancelledWithTenant()
+            ? queue.sweeps.cancellationOf(removed.flow(), removed.position())
+            : null;
     if (cancellation != null) {
       queue.setSweep(cancellation.advanced(cancellation.next(), 1));
-      ended.end(queue, removed.message(), Ending.CANCELLED);
+      ended.end(removed.flow(), removed.message(), Ending.CANCELLED);
     }
     return cancellation != null;
   }
@@ -265,13 +285,14 @@ public final class WaitingMessages {
   }
 
   /**
-   * Returns a message to its flow, unless it has expired.
+   * Returns a message to its flow, unless it has expired or its batch was cancelled.
    *
    * @param position its old position, or null for the end of the flow
    */
   void putBack(Flow flow, @Nullable MessagePosition position, MessageMetadata message) {
-    if (message.traits().hasExpired(group.logTimeMicros())) {
-      ended.end(flow.queue, message, Ending.EXPIRED);
+    Ending ending = endingOf(message.traits());
+    if (ending != null) {
+      ended.end(flow, message, ending);
     } else {
       put(flow, Place.PENDING, position == null ? group.entry.nextPosition() : position, message);
     }
@@ -282,7 +303,9 @@ public final class WaitingMessages {
     Flow flow = removed.flow();
     // A purge recognizes by its position that the message is older than itself.
     MessagePosition position = removed.position();
-    putBack(flow, flow.queue.sweeps.isPurged(position) ? position : null, message);
+    boolean keepsPosition =
+        removed.place().kind() == RowKind.BLOCKED || flow.queue.sweeps.isPurged(position);
+    putBack(flow, keepsPosition ? position : null, message);
   }
 
   /**

@@ -98,10 +98,10 @@ public final class Throttler {
    */
   public void correct(Lease lease, List<LimitAmount> used) {
     for (LimitAmount each : used) {
-      int i = lease.message.sharedLimits().indexOf(each.sharedLimit());
+      int i = lease.message().sharedLimits().indexOf(each.sharedLimit());
       SharedLimit limit = i < 0 ? null : limitTable.find(each.sharedLimit());
       if (limit != null) {
-        limit.correct(lease, lease.message.amount(i) - each.amount());
+        limit.correct(lease, lease.message().amount(i) - each.amount());
       }
     }
   }
@@ -189,7 +189,7 @@ public final class Throttler {
   /** Returns the limits of which a lease occupies a slot. */
   private List<SharedLimit> occupiedBy(Lease lease) {
     List<SharedLimit> occupied = new ArrayList<>();
-    for (String name : lease.message.sharedLimits()) {
+    for (String name : lease.message().sharedLimits()) {
       SharedLimit limit = group.limit(name);
       if (limit != null && limit.isOccupiedBy(lease.id) && !occupied.contains(limit)) {
         occupied.add(limit);

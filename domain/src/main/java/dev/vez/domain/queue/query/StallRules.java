@@ -13,8 +13,8 @@ import dev.vez.domain.queue.state.QueueTenantSettings;
 import dev.vez.domain.queue.stats.LanePage;
 import dev.vez.domain.queue.stats.Stall;
 import dev.vez.domain.record.DelayedMessageRecord;
-import dev.vez.domain.record.UniqueKeyRecord;
-import dev.vez.domain.record.UniqueKeyState;
+import dev.vez.domain.record.JobDetails;
+import dev.vez.domain.record.JobRecord;
 import java.util.LinkedHashMap;
 import org.jspecify.annotations.Nullable;
 
@@ -74,31 +74,43 @@ final class StallRules {
 
   private @Nullable Stall ofKey(
       Flow flow, String uniqueKey, @Nullable BatchRef outer, long nowMicros) {
-    UniqueKeyRecord key = group.reader.readUniqueKey(flow.queue.id, uniqueKey).orElse(null);
-    if (key == null || isPausedOnPurpose(flow)) {
+    JobRecord job = group.reader.readNewestJob(flow.queue.id, uniqueKey).orElse(null);
+    if (job == null || isPausedOnPurpose(flow)) {
       return null;
-    } else if (key.state() instanceof UniqueKeyState.Schedule schedule) {
-      return schedule.isPaused() ? null : ofSchedule(key, schedule, nowMicros);
     }
-    return key.place().kind() == RowKind.FOLLOW_UP ? ofBatch(key, outer, nowMicros) : null;
+    return switch (job.details()) {
+      case JobDetails.Schedule schedule when !schedule.isPaused() ->
+          ofSchedule(job, uniqueKey, schedule, nowMicros);
+      case JobDetails.Batch batch -> ofBatch(job, uniqueKey, batch, outer, nowMicros);
+      default -> null;
+    };
   }
 
-  /** A batch with a short timeout stalls when half of its remaining time has passed. */
-  private @Nullable Stall ofBatch(UniqueKeyRecord key, @Nullable BatchRef outer, long nowMicros) {
-    UniqueKeyState.Batch batch = UniqueKeyState.Batch.of(key.state());
-    long progressMicros =
-        Math.max(batch.progressMicros(), inherited.getOrDefault(key.message(), 0L));
+  /** An open batch with a short timeout stalls when half of its remaining time has passed. */
+  private @Nullable Stall ofBatch(
+      JobRecord job,
+      String uniqueKey,
+      JobDetails.Batch batch,
+      @Nullable BatchRef outer,
+      long nowMicros) {
+    long progressMicros = Math.max(batch.progressMicros(), inherited.getOrDefault(job.id(), 0L));
     recordProgress(outer, progressMicros);
     long idleMillis = (nowMicros - progressMicros) / 1_000;
-    long leftMillis = (key.place().micros() - nowMicros) / 1_000;
-    return batch.isCancelled() || idleMillis < Math.min(BATCH_IDLE_MILLIS, leftMillis)
+    long leftMillis =
+        batch.isClosed() ? Long.MAX_VALUE : (batch.deadlineMicros() - nowMicros) / 1_000;
+    return idleMillis < Math.min(BATCH_IDLE_MILLIS, leftMillis) || isCancelled(batch.parent())
         ? null
         : new Stall(
-            Stall.Kind.BATCH,
-            key.tenant(),
-            key.uniqueKey(),
-            batch.counts().unfinished(),
-            idleMillis);
+            Stall.Kind.BATCH, job.tenant(), uniqueKey, batch.counts().unfinished(), idleMillis);
+  }
+
+  /** The follow-up of a nested batch stays until its members have been dropped. */
+  private boolean isCancelled(@Nullable BatchRef ref) {
+    JobRecord job = ref == null ? null : group.reader.readJob(ref.queue(), ref.id()).orElse(null);
+    if (job != null && job.details() instanceof JobDetails.Batch batch) {
+      return isCancelled(batch.parent());
+    }
+    return ref != null;
   }
 
   private void recordProgress(@Nullable BatchRef batch, long micros) {
@@ -111,27 +123,27 @@ final class StallRules {
   }
 
   private @Nullable Stall ofSchedule(
-      UniqueKeyRecord key, UniqueKeyState.Schedule schedule, long nowMicros) {
+      JobRecord job, String uniqueKey, JobDetails.Schedule schedule, long nowMicros) {
     long lateMillis = (nowMicros - schedule.dueMicros()) / 1_000;
-    if (lateMillis >= OVERDUE_MILLIS) {
-      return new Stall(Stall.Kind.OVERDUE_SCHEDULE, key.tenant(), key.uniqueKey(), 0, lateMillis);
+    if (lateMillis >= OVERDUE_MILLIS && !(schedule.catchesUp() && isRunning(job, uniqueKey))) {
+      return new Stall(Stall.Kind.OVERDUE_SCHEDULE, job.tenant(), uniqueKey, 0, lateMillis);
     }
-    UniqueKeyState.Schedule.Runs runs = schedule.runs();
+    JobDetails.Schedule.Runs runs = schedule.runs();
     long millis =
         Math.max(
             0, group.wallMillisAt(nowMicros) - runs.lastMillis() - schedule.rule().offsetMillis());
     return runs.skippedInRow() >= (millis < GRACE_MILLIS ? MANY_SKIPS : 2)
-            && group
-                .reader
-                .readUniqueKey(key.queue(), UniqueKeyState.Schedule.runKeyOf(key.uniqueKey()))
-                .isPresent()
+            && isRunning(job, uniqueKey)
         ? new Stall(
-            Stall.Kind.SKIPPING_SCHEDULE,
-            key.tenant(),
-            key.uniqueKey(),
-            runs.skippedInRow(),
-            millis)
+            Stall.Kind.SKIPPING_SCHEDULE, job.tenant(), uniqueKey, runs.skippedInRow(), millis)
         : null;
+  }
+
+  private boolean isRunning(JobRecord schedule, String uniqueKey) {
+    return group
+        .reader
+        .readUniqueKey(schedule.queue(), JobDetails.Schedule.runKeyOf(uniqueKey))
+        .isPresent();
   }
 
   @Nullable Stall ofLane(Flow flow, LanePage.Status lane) {

@@ -6,6 +6,8 @@ import dev.vez.domain.queue.backlog.Backlog;
 import dev.vez.domain.queue.backlog.Lanes;
 import dev.vez.domain.queue.lease.LeaseRegistry;
 import dev.vez.domain.queue.lease.WorkerTime;
+import dev.vez.domain.queue.lifecycle.KeyLocks;
+import dev.vez.domain.queue.lifecycle.RunContents;
 import dev.vez.domain.queue.lifecycle.WaitingMessages;
 import dev.vez.domain.queue.limit.Throttler;
 import dev.vez.domain.queue.state.CachedMessage;
@@ -43,6 +45,8 @@ public final class DeficitRoundRobin {
 
   private final GroupState group;
   private final WaitingMessages waiting;
+  private final KeyLocks keyLocks;
+  private final RunContents runContents;
   private final LeaseRegistry leases;
   private final Backlog backlog;
   private final Lanes lanes;
@@ -66,6 +70,8 @@ public final class DeficitRoundRobin {
       Backlog backlog,
       Lanes lanes,
       WaitingMessages waiting,
+      KeyLocks keyLocks,
+      RunContents runContents,
       LeaseRegistry leases,
       Throttler throttler,
       WorkerTime workerTime) {
@@ -73,6 +79,8 @@ public final class DeficitRoundRobin {
     this.backlog = backlog;
     this.lanes = lanes;
     this.waiting = waiting;
+    this.keyLocks = keyLocks;
+    this.runContents = runContents;
     this.leases = leases;
     this.throttler = throttler;
     this.workerTime = workerTime;
@@ -87,6 +95,7 @@ public final class DeficitRoundRobin {
     GroupSettings settings = group.settings();
     left = settings.deliveriesPerEntryMax();
     moves = settings.movesPerEntryMax();
+    runContents.resetLimit();
     MessageQueue queue = group.nextRunnable(group.turn());
     while (queue != null) {
       // One call of serve can exceed a limit by a flow that only moves.
@@ -163,11 +172,13 @@ public final class DeficitRoundRobin {
         return;
       }
       // A dropped message counts. Otherwise, other flows would wait until all of them are removed.
-      if (waiting.dropFirst(flow, /* isInTurn= */ true) || lanes.holdBackFirst(flow)) {
+      if (waiting.dropFirst(flow, /* isInTurn= */ true)
+          || lanes.holdBackFirst(flow)
+          || keyLocks.holdBackFirst(flow)) {
         moves--;
       } else if (!throttler.hasLimits() || takeCapacity(flow)) {
-        leases.deliverFirst(flow);
-        left--;
+        leases.deliverFirst(flow, runContents::update);
+        left = runContents.hasRoom() ? left - 1 : 0;
       } else {
         return;
       }

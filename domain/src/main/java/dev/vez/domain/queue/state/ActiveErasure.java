@@ -4,6 +4,7 @@ import dev.vez.domain.message.Bytes;
 import dev.vez.domain.message.MessageMetadata;
 import dev.vez.domain.message.RequestedTenantParser;
 import dev.vez.domain.message.RowKind;
+import dev.vez.domain.message.Tracking;
 import dev.vez.domain.record.ErasureProgress;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -53,8 +54,8 @@ public final class ActiveErasure {
   /** Whether the erased tenant is a row's tenant, or the one that its producer has requested. */
   public boolean owns(MessageQueue queue, String rowTenant, MessageMetadata row, RowKind kind) {
     String tenant = Objects.requireNonNull(current).tenant();
-    if (tenant.equals(rowTenant)
-        || RequestedTenantParser.ownsKey(tenant, row.traits().uniqueKey())) {
+    Tracking tracking = row.traits().tracking();
+    if (tenant.equals(rowTenant) || (tracking != null && tenant.equals(tracking.owner()))) {
       return true;
     } else if (kind.hasEnded()) {
       return false; // Its payload is a result, which a worker has chosen.

@@ -60,6 +60,7 @@ public final class GroupState implements GroupRules {
 
   long logTimeMicros;
   private long clockOffsetMillis;
+  private long leaderSinceMicros;
   private int machineVersion;
   private @Nullable GroupSettings settings;
   private QueueId turn = QueueId.NONE;
@@ -127,6 +128,15 @@ public final class GroupState implements GroupRules {
 
   public void setClockOffsetMillis(long millis) {
     clockOffsetMillis = millis;
+  }
+
+  /** Returns the log time at which the current leader has taken over. */
+  public long leaderSinceMicros() {
+    return leaderSinceMicros;
+  }
+
+  public void onNewLeader() {
+    leaderSinceMicros = logTimeMicros;
   }
 
   /** Converts a log time to the leader's wall clock in epoch milliseconds. Not for deadlines. */
@@ -295,6 +305,7 @@ public final class GroupState implements GroupRules {
     machineVersion = record.machineVersion();
     logTimeMicros = record.logTimeMicros();
     clockOffsetMillis = record.clockOffsetMillis();
+    leaderSinceMicros = record.leaderSinceMicros();
     settings = record.settings();
     turn = record.turn();
     activeErasure.set(record.erasure());
@@ -364,7 +375,8 @@ public final class GroupState implements GroupRules {
             turn,
             clockOffsetMillis,
             activeErasure.current(),
-            activeErasure.endIndex);
+            activeErasure.endIndex,
+            leaderSinceMicros);
     if (!record.equals(written)) {
       Digest earlier = written == null ? Digest.ZERO : changes.hashOf(written);
       changes.replace(rest, earlier, record);

@@ -5,6 +5,7 @@ import dev.vez.domain.id.ConsumerId;
 import dev.vez.domain.id.LeaseId;
 import dev.vez.domain.id.MessagePosition;
 import dev.vez.domain.message.MessageMetadata;
+import dev.vez.domain.message.MessageTraits;
 import dev.vez.domain.record.LeaseRecord;
 import dev.vez.domain.record.RecordKey;
 import dev.vez.domain.record.Sweep;
@@ -35,8 +36,9 @@ public final class Lease {
   public final LeaseId id;
   public final Flow flow;
   public final MessagePosition position;
-  public final MessageMetadata message;
   public final ConsumerId consumer;
+
+  private MessageMetadata message;
 
   /**
    * Quota units charged for this lease. Its shared limits and unique key stay in memory, so long
@@ -102,6 +104,10 @@ public final class Lease {
     stopMicros = record.stopMicros();
     isClaimed = record.isClaimed();
     this.written = written;
+  }
+
+  public MessageMetadata message() {
+    return message;
   }
 
   public LeaseRecord.State state() {
@@ -211,6 +217,12 @@ public final class Lease {
     }
   }
 
+  /** Changes the traits of the message to ones of the same size. */
+  public void setTraits(MessageTraits traits) {
+    message = message.with(traits);
+    write();
+  }
+
   /** Whether {@code other} is this lease's ID, or {@link LeaseId#NONE} for the current lease. */
   public boolean matches(LeaseId other) {
     return other.equals(LeaseId.NONE) || other.equals(id);
@@ -225,6 +237,9 @@ public final class Lease {
     if (flow.queue.leases.put(message.id(), this) != null) {
       throw new IllegalStateException("Message " + message.id() + " already has a lease");
     }
+    if (!message.traits().uniqueKey().isEmpty()) {
+      flow.queue.leasesByKey.put(message.traits().uniqueKey(), this);
+    }
     flow.queue.group.quotas.add(this);
   }
 
@@ -235,6 +250,9 @@ public final class Lease {
     countVerdict(-1);
     queue.group.changes.removeReplaced(queue.sum, written, new RecordKey.OfLease(queue.id, id));
     queue.leases.remove(message.id());
+    if (!message.traits().uniqueKey().isEmpty()) {
+      queue.leasesByKey.remove(message.traits().uniqueKey());
+    }
     queue.group.quotas.remove(this);
   }
 

@@ -12,9 +12,9 @@ import dev.vez.domain.message.MessageMetadata;
 import dev.vez.domain.queue.stats.QueueCounts;
 import dev.vez.domain.record.ConsumerRecord;
 import dev.vez.domain.record.FlowRecord;
+import dev.vez.domain.record.JobRecord;
 import dev.vez.domain.record.QueueRecord;
 import dev.vez.domain.record.Sweep;
-import dev.vez.domain.record.UniqueKeyRecord;
 import dev.vez.domain.statemachine.DigestSum;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -101,6 +101,9 @@ public final class MessageQueue extends Ring.Link<MessageQueue> {
   /** Its leases by message, the oldest first. */
   final SequencedMap<MessageId, Lease> leases = new LinkedHashMap<>();
 
+  /** Its leases by unique key, which at most one can have. Never iterated. */
+  final Map<String, Lease> leasesByKey = new HashMap<>();
+
   /** Sum of {@link Lease#units} of its leases. */
   long leaseUnits;
 
@@ -172,6 +175,15 @@ public final class MessageQueue extends Ring.Link<MessageQueue> {
     boolean hasLanes =
         settings.has(Setting.PER_LANE_CONCURRENCY) || settings.has(Setting.PER_LANE_RATE);
     return settings.flag(Setting.KEEP_ORDER) && (message.lane().isActive() || !hasLanes);
+  }
+
+  /** Returns its backoff in milliseconds. A {@code NAME.dlq} has that of its owner by default. */
+  public List<Long> retryDelays() {
+    MessageQueue owner =
+        settings.has(Setting.RETRY_DELAYS)
+            ? null
+            : group.queue(group.deadLetterTargets.ownerOf(id));
+    return (owner == null ? settings : owner.settings).durations(Setting.RETRY_DELAYS);
   }
 
   /** Whether this number of failed attempts reaches {@link #maxAttempts}. */
@@ -352,11 +364,14 @@ public final class MessageQueue extends Ring.Link<MessageQueue> {
     return leases.get(message);
   }
 
-  /**
-   * Returns the lease of the message that has a unique key, or null. A kept outcome has no lease.
-   */
-  public @Nullable Lease leaseOf(UniqueKeyRecord key) {
-    return key.place().kind().hasEnded() ? null : lease(key.message());
+  /** Returns the lease of a tracked job, or null. A kept outcome has no lease. */
+  public @Nullable Lease leaseOf(JobRecord job) {
+    return job.place().kind().hasEnded() ? null : lease(job.id());
+  }
+
+  /** Returns the lease of the running job that has a unique key, or null. */
+  public @Nullable Lease leaseWithKey(String uniqueKey) {
+    return uniqueKey.isEmpty() ? null : leasesByKey.get(uniqueKey);
   }
 
   /** Returns the lease that began first, or null if there is none. */
@@ -376,7 +391,7 @@ public final class MessageQueue extends Ring.Link<MessageQueue> {
     }
     Lease any = deadlines.first();
     Lease onlyCompared =
-        new Lease(first, any.flow, any.position, any.message, any.consumer, deadlineMicros);
+        new Lease(first, any.flow, any.position, any.message(), any.consumer, deadlineMicros);
     return deadlines.tailSet(onlyCompared);
   }
 

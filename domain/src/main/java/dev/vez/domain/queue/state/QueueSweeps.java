@@ -45,6 +45,17 @@ public final class QueueSweeps {
     return last != null && last.isRunning() && last.isAfter(position);
   }
 
+  /** Returns the purge in progress that covers a position in a lane of a flow, or null. */
+  public @Nullable Sweep purgeOf(Flow flow, String lane, MessagePosition position) {
+    Sweep last = purge;
+    return last != null
+            && isPurged(position)
+            && (last.tenant() == null || flow.tenant.equals(last.tenant()))
+            && (last.task().lane().isEmpty() || last.task().lane().equals(lane))
+        ? last
+        : null;
+  }
+
   /**
    * Returns the cancellation in progress that concerns the message at a position of a flow, or
    * null. Once a cancellation has ended, it has removed all such messages or marked their leases.

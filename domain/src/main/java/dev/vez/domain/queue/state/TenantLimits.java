@@ -3,6 +3,7 @@ package dev.vez.domain.queue.state;
 import dev.vez.domain.config.RateLimit;
 import dev.vez.domain.config.Setting;
 import dev.vez.domain.config.TenantSettings;
+import dev.vez.domain.id.MessageId;
 import dev.vez.domain.queue.stats.DeliveryStatus.WaitReason;
 import dev.vez.domain.record.ExpiringCount;
 import dev.vez.domain.record.FlowLimits;
@@ -30,6 +31,9 @@ public final class TenantLimits {
   /** The part of the pause that is not a retry delay. */
   private long requestedUntilMicros;
 
+  /** The message whose retry delay is the rest of the pause; null if there is no rest. */
+  private @Nullable MessageId pausedBy;
+
   /** The token bucket after the last delivery, null without a rate limit. */
   private @Nullable TokenBucket bucket;
 
@@ -49,6 +53,7 @@ public final class TenantLimits {
   void restore(FlowLimits record) {
     pausedUntilMicros = record.pausedUntilMicros();
     requestedUntilMicros = record.requestedUntilMicros();
+    pausedBy = record.pausedBy();
     dedupKeys = record.dedupKeys().buckets().isEmpty() ? ExpiringCount.NONE : record.dedupKeys();
     hasBoundSchedules = record.hasBoundSchedules();
     if (record.refilledAtMicros() > 0) {
@@ -73,24 +78,31 @@ public final class TenantLimits {
       flow.markDirty();
       requestedUntilMicros = micros;
     }
-    pauseForRetry(micros);
+    if (micros >= pausedUntilMicros) {
+      extendPause(micros, null);
+    }
   }
 
-  /** Like {@link #pauseUntil}, but {@link #endRetryPause} reverts it. */
-  public void pauseForRetry(long micros) {
+  /** Like {@link #pauseUntil}, but {@link #endRetryPause} of the same message reverts it. */
+  public void pauseForRetry(long micros, MessageId message) {
     if (micros > pausedUntilMicros) {
-      flow.markDirty();
-      pausedUntilMicros = micros;
-      if (flow.state() == FlowState.PARKED) {
-        scheduleCheck();
-      }
+      extendPause(micros, message);
+    }
+  }
+
+  private void extendPause(long micros, @Nullable MessageId message) {
+    flow.markDirty();
+    pausedUntilMicros = micros;
+    pausedBy = message;
+    if (flow.state() == FlowState.PARKED) {
+      scheduleCheck();
     }
   }
 
   /** Ends any pause, except that of the tenant's settings. */
   public void endPause() {
     requestedUntilMicros = 0;
-    endRetryPause();
+    shortenPause();
   }
 
   /** Whether there is a pause that {@link #endPause} would end. */
@@ -103,8 +115,21 @@ public final class TenantLimits {
     return pausedUntilMicros > Math.max(requestedUntilMicros, nowMicros());
   }
 
+  /** Whether the flow waits for the retry of this message. */
+  public boolean isPausedBy(MessageId message) {
+    return message.equals(pausedBy) && hasRetryPause();
+  }
+
+  /** Ends the part of the pause that waits for this message, if any. */
+  public void endRetryPause(MessageId message) {
+    if (pausedBy != null && pausedBy.equals(message)) {
+      shortenPause();
+    }
+  }
+
   /** Shortens the pause to what {@link #pauseUntil} has requested. */
-  public void endRetryPause() {
+  private void shortenPause() {
+    pausedBy = null;
     if (pausedUntilMicros != requestedUntilMicros) {
       flow.markDirty();
       pausedUntilMicros = requestedUntilMicros;
@@ -207,6 +232,7 @@ public final class TenantLimits {
   void reset() {
     pausedUntilMicros = 0;
     requestedUntilMicros = 0;
+    pausedBy = null;
     bucket = null;
     dedupKeys = ExpiringCount.NONE;
     scheduleCheck();
@@ -278,6 +304,7 @@ public final class TenantLimits {
         ofFirst == null ? 0 : ofFirst.keptUntilMicros,
         requestedUntilMicros,
         dedupKeys,
-        hasBoundSchedules);
+        hasBoundSchedules,
+        pausedBy);
   }
 }

@@ -2,11 +2,11 @@ package dev.vez.domain.queue.stats;
 
 import dev.vez.domain.message.Bytes;
 import dev.vez.domain.message.MessageMetadata;
-import dev.vez.domain.record.UniqueKeyState;
+import dev.vez.domain.record.JobDetails;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The newest message with a unique key, at one moment.
+ * A tracked job at one moment.
  *
  * @param state what it waits for, or how it has ended
  * @param message its metadata; null if the state is {@link State#UNKNOWN}
@@ -19,13 +19,13 @@ public record JobStatus(
     State state,
     @Nullable MessageMetadata message,
     long dueInMillis,
-    UniqueKeyState details,
+    JobDetails details,
     Bytes result,
     String error) {
 
-  /** No message has the unique key. */
+  /** There is no such job. */
   public static final JobStatus UNKNOWN =
-      new JobStatus(State.UNKNOWN, null, 0, UniqueKeyState.NONE, Bytes.EMPTY, "");
+      new JobStatus(State.UNKNOWN, null, 0, JobDetails.NONE, Bytes.EMPTY, "");
 
   /** The states, as {@code vez.v1.JobState} describes them. */
   public enum State {
@@ -35,17 +35,21 @@ public record JobStatus(
     RUNNING,
     RETRYING,
     WAITING_FOR_BATCH,
-    CANCELLING,
+
     RECURRING,
     SUCCEEDED,
     DEAD,
     CANCELLED,
-    EXPIRED
+    EXPIRED,
+    REPLACED
   }
 
   /** Whether there is nothing to wait for, because the message has ended or is unknown. */
   public boolean isFinal() {
-    return state == State.UNKNOWN || details instanceof UniqueKeyState.Outcome;
+    return switch (state) {
+      case UNKNOWN, SUCCEEDED, DEAD, CANCELLED, EXPIRED, REPLACED -> true;
+      case SCHEDULED, PENDING, RUNNING, RETRYING, WAITING_FOR_BATCH, RECURRING -> false;
+    };
   }
 
   /** Returns a copy without what workers have reported: progress, result and error. */
@@ -54,7 +58,7 @@ public record JobStatus(
         state,
         message,
         dueInMillis,
-        details instanceof UniqueKeyState.Progress ? UniqueKeyState.NONE : details,
+        details instanceof JobDetails.Progress ? JobDetails.NONE : details,
         Bytes.EMPTY,
         "");
   }

@@ -16,9 +16,9 @@ import dev.vez.domain.queue.stats.MessagePage;
 import dev.vez.domain.queue.stats.MessageView;
 import dev.vez.domain.record.DelayedMessageRecord;
 import dev.vez.domain.record.FlowRecord;
+import dev.vez.domain.record.JobRecord;
 import dev.vez.domain.record.MessageRecord;
 import dev.vez.domain.record.Sweep;
-import dev.vez.domain.record.UniqueKeyRecord;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -186,7 +186,7 @@ public final class MessageBrowser {
 
   /** Returns the message with a unique key, or an empty page. */
   public MessagePage withKey(MessageQueue queue, String uniqueKey) {
-    UniqueKeyRecord at = group.reader.readUniqueKey(queue.id, uniqueKey).orElse(null);
+    JobRecord at = group.reader.readNewestJob(queue.id, uniqueKey).orElse(null);
     if (at == null || at.place().kind().hasEnded()) {
       return NO_MESSAGES;
     }
@@ -395,7 +395,7 @@ public final class MessageBrowser {
             new MessagePosition(lease.id.index(), lease.id.ordinal())),
         lease.flow.tenant,
         lease.position,
-        lease.message,
+        lease.message(),
         lease.deadlineMicros(),
         RowKind.MESSAGE);
   }

@@ -9,7 +9,6 @@ import dev.vez.domain.id.QueueId;
 import dev.vez.domain.message.ErrorPattern;
 import dev.vez.domain.message.MessageMetadata;
 import dev.vez.domain.message.MessageState;
-import dev.vez.domain.message.WorkReport;
 import dev.vez.domain.queue.lease.LeaseRegistry;
 import dev.vez.domain.queue.lifecycle.DeadLetters;
 import dev.vez.domain.queue.lifecycle.Ending;
@@ -27,7 +26,6 @@ import dev.vez.domain.queue.stats.MessageView;
 import dev.vez.domain.record.Sweep;
 import dev.vez.domain.record.SweepTask;
 import dev.vez.domain.statemachine.EntryContext;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Predicate;
@@ -50,14 +48,6 @@ public final class Sweeps {
   private static final int PER_ENTRY_MAX = 64;
 
   private static final long SECOND_MICROS = 1_000_000;
-
-  /**
-   * A redrive can remove the former holder of a key from its destination. A purge or retry that
-   * followed in the same entry would still read that row from the store.
-   */
-  private static final Comparator<MessageQueue> PURGES_FIRST =
-      Comparator.comparing(
-          queue -> Objects.requireNonNull(queue.sweeps.next()).task() instanceof SweepTask.Redrive);
 
   private final GroupState group;
   private final WaitingMessages waiting;
@@ -154,10 +144,7 @@ public final class Sweeps {
    */
   public boolean step(EntryContext.Start start) {
     int moves = group.settings().movesPerEntryMax();
-    List<MessageQueue> due =
-        deadlines.due(group.logTimeMicros(), Math.min(moves, PER_ENTRY_MAX)).stream()
-            .sorted(PURGES_FIRST)
-            .toList();
+    List<MessageQueue> due = deadlines.due(group.logTimeMicros(), Math.min(moves, PER_ENTRY_MAX));
     for (MessageQueue queue : due) {
       Sweep sweep = Objects.requireNonNull(queue.sweeps.next());
       int max = moves / due.size();
@@ -230,6 +217,10 @@ public final class Sweeps {
     int changed = 0;
     for (MessageView message : page.messages()) {
       if (concerns(queue, sweep, message)) {
+        if (sweep.task() instanceof SweepTask.Redrive redrive && hasRival(message, redrive)) {
+          sweep = sweep.leavingOne();
+          continue;
+        }
         if (!action.test(message)) {
           return sweep.advanced(message.cursor(), changed);
         }
@@ -255,8 +246,7 @@ public final class Sweeps {
         && switch (sweep.task()) {
           case SweepTask.Purge purge ->
               message.message().publishedAtMillis() < purge.publishedBeforeMillis()
-                  && (message.state() == MessageState.LEASED
-                      || waiting.isPurgeable(locate(queue, message)))
+                  && !message.message().traits().isDeclared()
                   && (!message.kind().survivesPurge()
                       || (purge.isCancellation() && !purge.isReset()));
           case SweepTask.Redrive redrive -> deadLetters.destinationOf(message, redrive) != null;
@@ -283,7 +273,7 @@ public final class Sweeps {
     if (message.state() == MessageState.LEASED) {
       Lease lease = Objects.requireNonNull(queue.lease(message.message().id()));
       if (purge.isReset()) {
-        settlements.drop(lease, WorkReport.NONE);
+        settlements.drop(lease);
       } else {
         leases.stop(lease, /* isCancelled= */ true);
       }
@@ -292,6 +282,11 @@ public final class Sweeps {
           locate(queue, message), purge.isCancellation() ? Ending.CANCELLED : Ending.PURGED);
     }
     return true;
+  }
+
+  private boolean hasRival(MessageView letter, SweepTask.Redrive redrive) {
+    MessageQueue destination = Objects.requireNonNull(deadLetters.destinationOf(letter, redrive));
+    return deadLetters.rivalOf(letter.message(), destination) != null;
   }
 
   private boolean move(MessageQueue queue, MessageView message, SweepTask.Redrive redrive) {

@@ -204,9 +204,9 @@ class FailedDeliveriesTest {
   // Without a script
 
   @Test
-  void shouldWaitLongerAfterEachFailureUpToTheLimitOfTheQueue() {
+  void shouldFollowTheRetryDelaysOfTheQueueAndRepeatTheLast() {
     group.attach(10);
-    group.set(QUEUE, Setting.MAX_RETRY_DELAY, 3_000);
+    group.set(QUEUE, Setting.RETRY_DELAYS, List.of(0L, 1_000L, 2_000L, 3_000L));
     group.apply(group.publish("a"));
     for (long delay : new long[] {0, 1, 2, 3, 3}) {
       group.apply(nack(group.takeDelivered().getFirst(), new NackVerdict.Backoff()));
@@ -306,6 +306,7 @@ class FailedDeliveriesTest {
   @ParameterizedTest
   @EnumSource(names = {"EXPIRED", "DISCONNECTED"})
   void shouldKeepTheOrderAfterUnreportedFailuresUntilTheLastAttempt(FailedAttempt.Kind kind) {
+    group.set(QUEUE, Setting.RETRY_DELAYS, List.of(0L, 1_000L));
     group.set(QUEUE, Setting.KEEP_ORDER, true);
     Deliver first = start(3, "a", "a");
 
@@ -480,6 +481,7 @@ class FailedDeliveriesTest {
 
   @Test
   void shouldRetryADeadLetterOfADeadLetterQueueAndSayHowMany() {
+    group.set(QUEUE, Setting.RETRY_DELAYS, List.of(0L, 1_000L));
     group.attach(10);
     group.attach(DEAD_LETTERS, 10);
     group.apply(group.publish("a", "a"));
@@ -496,6 +498,7 @@ class FailedDeliveriesTest {
 
   @Test
   void shouldRetryOnceTheDeadLetterQueueIsDeletedUntilThereIsAnother() {
+    group.set(QUEUE, Setting.RETRY_DELAYS, List.of(0L, 1_000L));
     group.attach(10);
     group.apply(group.publish("a"));
     group.applyChange(new CatalogueChange.DeleteQueue(DEAD_LETTERS));
@@ -639,6 +642,7 @@ class FailedDeliveriesTest {
 
   @Test
   void shouldRememberHowEachAttemptFailed() {
+    group.set(QUEUE, Setting.RETRY_DELAYS, List.of(0L, 1_000L));
     group.attach(10);
     group.apply(group.publish("a"));
     group.apply(nack(group.takeDelivered().getFirst()));

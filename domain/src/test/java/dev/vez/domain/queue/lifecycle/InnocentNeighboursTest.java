@@ -17,7 +17,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /**
  * Measures how often a job dies together with one that kills its worker. The model uses the
  * broker's delays, and assumes that all jobs start together on one worker, and that a random worker
- * runs each job as soon as it is due again. docs/reference/lifecycle.md publishes these figures.
+ * runs each job as soon as it is due again. docs/internals/how-we-know.md publishes these figures.
  */
 class InnocentNeighboursTest {
 

@@ -119,7 +119,7 @@ class SetbacksTest {
 
     group.apply(nack(job, new NackVerdict.Snooze(1_000)));
     job = awaitDelivery();
-    assertThat(job.message().setbacks()).isEqualTo(new Setbacks(0, 0, 1));
+    assertThat(job.message().setbacks()).isEqualTo(new Setbacks(0, 0, 1).snoozed());
 
     group.apply(nack(job));
     assertThat(awaitDelivery().message().setbacks()).isEqualTo(Setbacks.NONE);
@@ -219,7 +219,7 @@ class SetbacksTest {
   void shouldLetAnOrderedLaneContinueOnceItsFirstJobIsCancelled(boolean isLost) {
     setBack(startLane(), isLost);
 
-    group.apply(new CancelMessages(QUEUE, List.of("first")));
+    group.apply(CancelMessages.ofKeys(QUEUE, List.of("first")));
 
     assertThat(group.takeDelivered()).hasSize(1);
   }
@@ -360,7 +360,8 @@ class SetbacksTest {
         WorkReport.NONE,
         "",
         isAbandoned,
-        "report");
+        "report",
+        -1);
   }
 
   private String lastError() {

@@ -1,17 +1,19 @@
 package dev.vez.ports.storage;
 
+import dev.vez.domain.id.MessageId;
 import dev.vez.domain.id.MessagePosition;
 import dev.vez.domain.id.QueueId;
 import dev.vez.domain.message.Bytes;
 import dev.vez.domain.message.FailureHistory;
-import dev.vez.domain.record.DeclaredSchedulesRecord;
 import dev.vez.domain.record.DelayedMessageRecord;
 import dev.vez.domain.record.FlowRecord;
 import dev.vez.domain.record.IdempotencyKeyCheckRecord;
 import dev.vez.domain.record.IdempotencyKeyRecord;
+import dev.vez.domain.record.JobRecord;
 import dev.vez.domain.record.LaneRecord;
 import dev.vez.domain.record.MessageRecord;
 import dev.vez.domain.record.RecordKey;
+import dev.vez.domain.record.SchedulesRecord;
 import dev.vez.domain.record.StateReader;
 import dev.vez.domain.record.StateRecord;
 import dev.vez.domain.record.UniqueKeyRecord;
@@ -65,13 +67,18 @@ public abstract class ForwardingReader implements StateReader {
   }
 
   @Override
+  public Optional<JobRecord> readJob(QueueId queue, MessageId id) {
+    return read(reader -> reader.readJob(queue, id));
+  }
+
+  @Override
   public Optional<UniqueKeyRecord> readUniqueKey(QueueId queue, String name) {
     return read(reader -> reader.readUniqueKey(queue, name));
   }
 
   @Override
-  public Optional<DeclaredSchedulesRecord> readDeclaredSchedules(QueueId queue) {
-    return read(reader -> reader.readDeclaredSchedules(queue));
+  public Optional<SchedulesRecord> readSchedules(QueueId queue) {
+    return read(reader -> reader.readSchedules(queue));
   }
 
   @Override

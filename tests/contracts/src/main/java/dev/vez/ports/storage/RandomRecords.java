@@ -30,12 +30,12 @@ import dev.vez.domain.message.Place;
 import dev.vez.domain.message.Recurrence;
 import dev.vez.domain.message.RowKind;
 import dev.vez.domain.message.Setbacks;
+import dev.vez.domain.message.Tracking;
 import dev.vez.domain.record.ApiKeyRecord;
 import dev.vez.domain.record.AuthenticationRecord;
 import dev.vez.domain.record.CatalogueRecord;
 import dev.vez.domain.record.ConfigRecord;
 import dev.vez.domain.record.ConsumerRecord;
-import dev.vez.domain.record.DeclaredSchedulesRecord;
 import dev.vez.domain.record.DelayedMessageRecord;
 import dev.vez.domain.record.DigestRecord;
 import dev.vez.domain.record.ExpiringCount;
@@ -47,6 +47,8 @@ import dev.vez.domain.record.GroupRecord;
 import dev.vez.domain.record.IdempotencyKeyCheckRecord;
 import dev.vez.domain.record.IdempotencyKeyDeadlineRecord;
 import dev.vez.domain.record.IdempotencyKeyRecord;
+import dev.vez.domain.record.JobDetails;
+import dev.vez.domain.record.JobRecord;
 import dev.vez.domain.record.LaneCounts;
 import dev.vez.domain.record.LaneMessageRecord;
 import dev.vez.domain.record.LaneRecord;
@@ -60,17 +62,18 @@ import dev.vez.domain.record.Mutation.Remove;
 import dev.vez.domain.record.Mutation.RemoveQueue;
 import dev.vez.domain.record.PayloadRecord;
 import dev.vez.domain.record.QueueRecord;
+import dev.vez.domain.record.SchedulesRecord;
 import dev.vez.domain.record.SettingsRecord;
 import dev.vez.domain.record.SharedLimitRecord;
 import dev.vez.domain.record.StateRecord;
 import dev.vez.domain.record.TenantSettingsRecord;
 import dev.vez.domain.record.UniqueKeyRecord;
-import dev.vez.domain.record.UniqueKeyState;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import net.jqwik.api.Arbitraries;
 import net.jqwik.api.Arbitrary;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Random records with arbitrary values. The key space is small, so that records often replace each
@@ -92,6 +95,10 @@ public final class RandomRecords {
           new MessagePosition(300, 7));
 
   public static final List<String> LANES = List.of("l", "l\0", "lm");
+
+  /** IDs of tracked jobs, in the order of their keys. */
+  public static final List<MessageId> JOBS =
+      List.of(new MessageId(1, 2), new MessageId(1, -1), new MessageId(-1, 0));
 
   private final Random random;
 
@@ -135,7 +142,8 @@ public final class RandomRecords {
               queue(),
               number(),
               /* erasure= */ null,
-              number());
+              number(),
+              natural());
       case 1 -> queueRecord();
       case 2 ->
           new FlowRecord(
@@ -207,14 +215,16 @@ public final class RandomRecords {
       case 14 -> idempotencyKey();
       case 15 -> new IdempotencyKeyCheckRecord(idempotencyKey(), random.nextBoolean());
       case 20 ->
-          new UniqueKeyRecord(
-              queue(),
-              "n" + oneOf(TENANTS),
-              id(),
-              oneOf(TENANTS),
-              Place.of(natural(), oneOf(List.of(RowKind.values()))),
-              anyPlace(),
-              nameState());
+          random.nextBoolean()
+              ? new UniqueKeyRecord(queue(), "n" + oneOf(TENANTS), id())
+              : new JobRecord(
+                  queue(),
+                  oneOf(JOBS),
+                  oneOf(TENANTS),
+                  oneOf(TENANTS),
+                  Place.of(natural(), oneOf(List.of(RowKind.values()))),
+                  anyPlace(),
+                  jobDetails());
       case 22 ->
           new LaneRecord(
               queue(),
@@ -229,14 +239,21 @@ public final class RandomRecords {
                   ? null
                   : new LaneRecord.Tokens(number(), random.nextInt(9), natural()),
               natural(),
-              natural());
+              natural(),
+              random.nextBoolean() ? null : id());
       case 23 ->
           new LaneMessageRecord(
               queue(), oneOf(TENANTS), info(anyPlace()).inLane(oneOf(LANES), oneOf(PLACES)));
       case 24 -> new LaneTimerRecord(queue(), oneOf(TENANTS), random.nextInt(4), oneOf(LANES));
       case 16 ->
           random.nextBoolean()
-              ? new DeclaredSchedulesRecord(queue(), List.of("n", "n" + oneOf(TENANTS)))
+              ? new SchedulesRecord(
+                  queue(),
+                  List.of("n", "n" + oneOf(TENANTS)),
+                  List.of(number(), 0L),
+                  number(),
+                  natural(),
+                  List.of("p"))
               : new IdempotencyKeyDeadlineRecord(queue(), number(), oneOf(PLACES));
       case 12 -> new FailureHistoryRecord(queue(), oneOf(PLACES), history());
       case 13 ->
@@ -338,7 +355,8 @@ public final class RandomRecords {
             natural(),
             natural(),
             new ExpiringCount(List.of(new ExpiringCount.Bucket(natural(), natural()))),
-            random.nextBoolean());
+            random.nextBoolean(),
+            random.nextBoolean() ? null : id());
   }
 
   private String sharedLimit() {
@@ -374,6 +392,7 @@ public final class RandomRecords {
             case CHOICE -> oneOf(type.choices());
             case QUEUE, SCRIPT -> sharedLimit();
             case MAP -> new TextMap(Map.of("owner", sharedLimit(), "empty", ""));
+            case DURATIONS -> List.of(0L, natural());
             case LIST -> List.of("llm:tokens", sharedLimit());
           };
       settings = random.nextInt(4) == 0 ? settings.with(setting, value) : settings;
@@ -413,14 +432,25 @@ public final class RandomRecords {
         random.nextBoolean()
             ? random.nextBoolean()
                 ? MessageTraits.NONE
-                : new MessageTraits(oneOf(TENANTS), 0, 0).asDeadLetter(oneOf(TENANTS), natural())
-            : new MessageTraits(oneOf(TENANTS), natural(), natural())
+                : new MessageTraits(oneOf(TENANTS), 0, 0)
+                    .withTracking(tracking())
+                    .asDeadLetter(oneOf(TENANTS), natural())
+            : new MessageTraits(oneOf(TENANTS), natural(), 0)
+                .withGuarantees(natural(), natural(), null)
+                .withTracking(tracking())
                 .withBatch(
                     random.nextBoolean() ? null : new BatchRef(queue(), oneOf(TENANTS), id()))
                 .withRun(random.nextBoolean() ? null : new MessageTraits.Run("s", natural()))
                 .withCounts(random.nextBoolean() ? null : counts()),
         LaneRef.NONE,
-        Setbacks.of(random.nextInt(2), random.nextInt(2), random.nextInt(2)));
+        new Setbacks(
+            random.nextInt(2), random.nextInt(2), random.nextInt(2), random.nextBoolean()));
+  }
+
+  private @Nullable Tracking tracking() {
+    return random.nextBoolean()
+        ? null
+        : new Tracking(oneOf(TENANTS), oneOf(List.of("", "mail")), random.nextBoolean());
   }
 
   private BatchCounts counts() {
@@ -466,20 +496,27 @@ public final class RandomRecords {
     return choices.get(random.nextInt(choices.size()));
   }
 
-  private UniqueKeyState nameState() {
+  private JobDetails jobDetails() {
     return switch (random.nextInt(5)) {
-      case 0 -> UniqueKeyState.NONE;
+      case 0 -> JobDetails.NONE;
       case 1 ->
-          new UniqueKeyState.Batch(counts(), random.nextBoolean(), random.nextBoolean(), natural());
-      case 2 -> new UniqueKeyState.Progress(Bytes.wrap(new byte[random.nextInt(3)]));
-      case 3 -> oneOf(List.of(UniqueKeyState.Outcome.values()));
+          new JobDetails.Batch(
+              counts(),
+              random.nextBoolean(),
+              natural(),
+              random.nextBoolean() ? null : new BatchRef(queue(), oneOf(TENANTS), id()),
+              natural(),
+              natural());
+      case 2 -> new JobDetails.Progress(Bytes.wrap(new byte[random.nextInt(3)]));
+      case 3 -> oneOf(List.of(JobDetails.Outcome.values()));
       default ->
-          new UniqueKeyState.Schedule(
-              new Recurrence(natural(), oneOf(TENANTS), oneOf(TENANTS), natural(), natural()),
+          new JobDetails.Schedule(
+              new Recurrence(
+                  natural(), oneOf(TENANTS), oneOf(TENANTS), natural(), natural(), natural()),
               natural() - 1,
               natural(),
               natural(),
-              new UniqueKeyState.Schedule.Runs(natural(), natural(), natural()),
+              new JobDetails.Schedule.Runs(natural(), natural(), natural()),
               random.nextBoolean(),
               natural());
     };

@@ -1,15 +1,16 @@
 package dev.vez.ports.storage;
 
+import dev.vez.domain.id.MessageId;
 import dev.vez.domain.id.MessagePosition;
 import dev.vez.domain.id.QueueId;
 import dev.vez.domain.message.Bytes;
 import dev.vez.domain.message.FailureHistory;
-import dev.vez.domain.record.DeclaredSchedulesRecord;
 import dev.vez.domain.record.DelayedMessageRecord;
 import dev.vez.domain.record.FailureHistoryRecord;
 import dev.vez.domain.record.FlowRecord;
 import dev.vez.domain.record.IdempotencyKeyCheckRecord;
 import dev.vez.domain.record.IdempotencyKeyRecord;
+import dev.vez.domain.record.JobRecord;
 import dev.vez.domain.record.LaneRecord;
 import dev.vez.domain.record.MessageRecord;
 import dev.vez.domain.record.Mutation.Put;
@@ -25,6 +26,7 @@ import dev.vez.domain.record.RecordKey.OfKeyCheck;
 import dev.vez.domain.record.RecordKey.OfMessage;
 import dev.vez.domain.record.RecordKey.OfPayload;
 import dev.vez.domain.record.RecordKey.OfUniqueKey;
+import dev.vez.domain.record.SchedulesRecord;
 import dev.vez.domain.record.StateReader;
 import dev.vez.domain.record.StateRecord;
 import dev.vez.domain.record.UniqueKeyRecord;
@@ -159,6 +161,11 @@ public final class RecordImage implements StateReader {
   }
 
   @Override
+  public Optional<JobRecord> readJob(QueueId queue, MessageId id) {
+    return find(new RecordKey.OfJob(queue, id)).map(JobRecord.class::cast);
+  }
+
+  @Override
   public Optional<UniqueKeyRecord> readUniqueKey(QueueId queue, String name) {
     return find(new OfUniqueKey(queue, name)).map(UniqueKeyRecord.class::cast);
   }
@@ -213,8 +220,8 @@ public final class RecordImage implements StateReader {
   }
 
   @Override
-  public Optional<DeclaredSchedulesRecord> readDeclaredSchedules(QueueId queue) {
-    return find(new RecordKey.OfDeclaredSchedules(queue)).map(DeclaredSchedulesRecord.class::cast);
+  public Optional<SchedulesRecord> readSchedules(QueueId queue) {
+    return find(new RecordKey.OfSchedules(queue)).map(SchedulesRecord.class::cast);
   }
 
   @Override

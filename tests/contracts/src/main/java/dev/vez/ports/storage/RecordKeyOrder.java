@@ -57,6 +57,7 @@ public final class RecordKeyOrder implements Comparator<RecordKey> {
       case OfConsumer(_, var consumer) -> consumer.compareTo(((OfConsumer) right).consumer());
       case OfDelayed delayed -> compareDelayed(delayed, (OfDelayed) right);
       case RecordKey.OfLanes lane -> compareLanes(lane, (RecordKey.OfLanes) right);
+      case RecordKey.OfJob(_, var id) -> id.compareTo(((RecordKey.OfJob) right).id());
       case OfUniqueKey(_, var key) -> compareText(key, ((OfUniqueKey) right).uniqueKey());
       case OfFailure(_, var published) -> published.compareTo(((OfFailure) right).published());
       case OfIdempotencyKey(_, var key) ->
@@ -75,7 +76,7 @@ public final class RecordKeyOrder implements Comparator<RecordKey> {
       case OfConfig(var name) -> compareText(name, ((OfConfig) right).name());
       case OfApiKey(var id) -> compareText(id, ((OfApiKey) right).id());
       case OfMember(var nodeId) -> Long.compare(nodeId, ((OfMember) right).nodeId());
-      case OfQueue _, OfDigest _, OfKeyDeadline _, RecordKey.OfDeclaredSchedules _ -> 0;
+      case OfQueue _, OfDigest _, OfKeyDeadline _, RecordKey.OfSchedules _ -> 0;
       case OfGroup(), OfAuthentication(), RecordKey.OfDirectory(), RecordKey.OfFence() -> 0;
     };
   }

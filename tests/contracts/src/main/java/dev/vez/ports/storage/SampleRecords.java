@@ -31,12 +31,12 @@ import dev.vez.domain.message.Place;
 import dev.vez.domain.message.Recurrence;
 import dev.vez.domain.message.RowKind;
 import dev.vez.domain.message.Setbacks;
+import dev.vez.domain.message.Tracking;
 import dev.vez.domain.record.ApiKeyRecord;
 import dev.vez.domain.record.AuthenticationRecord;
 import dev.vez.domain.record.CatalogueRecord;
 import dev.vez.domain.record.ConfigRecord;
 import dev.vez.domain.record.ConsumerRecord;
-import dev.vez.domain.record.DeclaredSchedulesRecord;
 import dev.vez.domain.record.DelayedMessageRecord;
 import dev.vez.domain.record.DigestRecord;
 import dev.vez.domain.record.DirectoryRecord;
@@ -50,6 +50,8 @@ import dev.vez.domain.record.GroupRecord;
 import dev.vez.domain.record.IdempotencyKeyCheckRecord;
 import dev.vez.domain.record.IdempotencyKeyDeadlineRecord;
 import dev.vez.domain.record.IdempotencyKeyRecord;
+import dev.vez.domain.record.JobDetails;
+import dev.vez.domain.record.JobRecord;
 import dev.vez.domain.record.LaneCounts;
 import dev.vez.domain.record.LaneMessageRecord;
 import dev.vez.domain.record.LaneRecord;
@@ -61,6 +63,7 @@ import dev.vez.domain.record.NamedGroup;
 import dev.vez.domain.record.PayloadRecord;
 import dev.vez.domain.record.Placement;
 import dev.vez.domain.record.QueueRecord;
+import dev.vez.domain.record.SchedulesRecord;
 import dev.vez.domain.record.SettingsRecord;
 import dev.vez.domain.record.SharedLimitRecord;
 import dev.vez.domain.record.StateRecord;
@@ -68,7 +71,6 @@ import dev.vez.domain.record.Sweep;
 import dev.vez.domain.record.SweepTask;
 import dev.vez.domain.record.TenantSettingsRecord;
 import dev.vez.domain.record.UniqueKeyRecord;
-import dev.vez.domain.record.UniqueKeyState;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -124,15 +126,23 @@ public final class SampleRecords {
         new IdempotencyKeyDeadlineRecord(queue, 98, MessagePosition.NONE),
         new TenantSettingsRecord(
             queue, "tenant-5", new TenantSettings(99, 100, 101, true), new RingPosition(102, 103)),
-        new UniqueKeyRecord(
+        new UniqueKeyRecord(queue, "invoice-1", new MessageId(135, 136)),
+        new SchedulesRecord(
+            queue, List.of("nightly", "hourly"), List.of(210L, -211L), 210, 212, List.of("weekly")),
+        new JobRecord(
             queue,
-            "invoice-1",
             new MessageId(135, 136),
+            "owner-1",
             "tenant-9",
             Place.of(137, RowKind.FOLLOW_UP),
             new MessagePosition(138, 139),
-            new UniqueKeyState.Batch(new BatchCounts(201, 202, 203, 204, true), true, true, 205)),
-        new DeclaredSchedulesRecord(queue, List.of("nightly", "hourly")),
+            new JobDetails.Batch(
+                new BatchCounts(201, 202, 203, 204, true),
+                true,
+                205,
+                new BatchRef(queue, "outer", new MessageId(206, 207)),
+                208,
+                209)),
         new LaneRecord(
             queue,
             "tenant-10",
@@ -144,7 +154,8 @@ public final class SampleRecords {
             409,
             new LaneRecord.Tokens(410, 411, 412),
             413,
-            400),
+            400,
+            new MessageId(414, 415)),
         new LaneMessageRecord(
             queue,
             "tenant-10",
@@ -154,15 +165,15 @@ public final class SampleRecords {
         new FenceRecord(90, true));
   }
 
-  private static UniqueKeyRecord named(QueueId queue, String name, UniqueKeyState state) {
-    return new UniqueKeyRecord(
+  private static JobRecord job(QueueId queue, long id, JobDetails details) {
+    return new JobRecord(
         queue,
-        name,
-        new MessageId(135, 136),
+        new MessageId(135, id),
+        "tenant-9",
         "tenant-9",
         Place.PENDING,
         new MessagePosition(138, 139),
-        state);
+        details);
   }
 
   private static IdempotencyKeyRecord idempotencyKey(QueueId queue) {
@@ -213,34 +224,34 @@ public final class SampleRecords {
     records.add(new MessageRecord(queue, "tenant-11", position, info(position).with(run, 314)));
     records.addAll(
         List.of(
-            named(queue, "invoice-2", new UniqueKeyState.Progress(Bytes.wrap(new byte[] {0, -1}))),
-            named(queue, "invoice-3", UniqueKeyState.Outcome.EXPIRED),
-            named(
+            job(queue, 2, new JobDetails.Progress(Bytes.wrap(new byte[] {0, -1}))),
+            job(queue, 3, JobDetails.Outcome.EXPIRED),
+            job(
                 queue,
-                "invoice-4",
-                new UniqueKeyState.Schedule(
+                4,
+                new JobDetails.Schedule(
                     new Recurrence(301, "0 2 * * *", "Asia/Tokyo"),
                     302,
                     303,
                     304,
-                    new UniqueKeyState.Schedule.Runs(307, 308, 309),
+                    new JobDetails.Schedule.Runs(307, 308, 309),
                     true,
                     310))));
     records.add(
-        named(
+        job(
             queue,
-            "invoice-5",
-            new UniqueKeyState.Schedule(
-                new Recurrence(0, "0 2 L * *", "", 312, 311),
+            5,
+            new JobDetails.Schedule(
+                new Recurrence(0, "0 2 L * *", "", 312, 311, 322),
                 302,
                 303,
                 304,
-                UniqueKeyState.Schedule.Runs.NONE,
+                JobDetails.Schedule.Runs.NONE,
                 false,
                 0)));
     records.add(
         new MessageRecord(
-            queue, "tenant-12", position, info(position).with(new Setbacks(315, 316, 317))));
+            queue, "tenant-12", position, info(position).with(new Setbacks(315, 316, 317, true))));
     return records;
   }
 
@@ -299,7 +310,8 @@ public final class SampleRecords {
                     ErasureProgress.Part.KEYS,
                     Long.MAX_VALUE,
                     new MessageCursor("other", Long.MAX_VALUE, MessagePosition.NONE, "lane"))),
-            Long.MAX_VALUE),
+            Long.MAX_VALUE,
+            /* leaderSinceMicros= */ 318),
         new QueueRecord(QueueId.NONE, 1_000),
         new QueueRecord(last, Settings.of(Setting.TTL, Long.MAX_VALUE), last),
         new FlowRecord(
@@ -449,7 +461,8 @@ public final class SampleRecords {
         new QueueId(10, 11),
         /* clockOffsetMillis= */ 0,
         /* erasure= */ null,
-        /* erasedIndex= */ 0);
+        /* erasedIndex= */ 0,
+        /* leaderSinceMicros= */ 318);
   }
 
   public static FlowRecord flow(QueueId queue, String tenant) {
@@ -565,7 +578,8 @@ public final class SampleRecords {
                 0,
                 124,
                 new ExpiringCount(List.of(new ExpiringCount.Bucket(130, 131))),
-                true),
+                true,
+                new MessageId(319, 320)),
             0,
             0,
             0,
@@ -588,7 +602,9 @@ public final class SampleRecords {
                 0,
                 new MessageTraits("invoice-2", 142, 143)
                     .withBatch(new BatchRef(queue, "import", new MessageId(209, 210)))
-                    .withCounts(new BatchCounts(211, 212, 213, 214)))));
+                    .withCounts(new BatchCounts(211, 212, 213, 214))
+                    .withGuarantees(143, 215, new BatchRef(queue, "outer", new MessageId(206, 207)))
+                    .withTracking(new Tracking("owner-2", "mail", true)))));
   }
 
   public static MessageRecord message(QueueId queue, String tenant, MessagePosition position) {
@@ -689,7 +705,8 @@ public final class SampleRecords {
         111,
         112,
         true,
-        0);
+        0,
+        321);
   }
 
   private static MessageMetadata info(MessagePosition published) {

@@ -98,8 +98,11 @@ public abstract class StateStoreLaws {
             .isEqualTo(model.readIdempotencyKey(queue, "i" + key));
         assertThat(store.readUniqueKey(queue, "n" + key))
             .isEqualTo(model.readUniqueKey(queue, "n" + key));
-        assertThat(store.readDeclaredSchedules(queue))
-            .isEqualTo(model.find(new RecordKey.OfDeclaredSchedules(queue)));
+        for (var job : RandomRecords.JOBS) {
+          assertThat(store.readJob(queue, job)).isEqualTo(model.readJob(queue, job));
+        }
+        assertThat(store.readSchedules(queue))
+            .isEqualTo(model.find(new RecordKey.OfSchedules(queue)));
         for (var lane : RandomRecords.LANES) {
           assertThat(store.readLane(queue, key, lane)).isEqualTo(model.readLane(queue, key, lane));
           for (var from :

@@ -49,7 +49,7 @@ final class DefinitionsIT {
     String declared = "--tenant-concurrency 9 --shared-limits llm:tokens,a:* --keep-order";
     first.vez("queue create orders " + declared);
     first.vez("queue set orders --dead-letter-queue q39 --tags a.b=c=d,rate=");
-    first.vez("queue set orders --tenant-concurrency 8");
+    first.vez("queue set orders --tenant-concurrency 8 --retry-delays 0,10s,1m");
     first.vez("config set throttle.api/v1 2,4");
     first.vez("limit set orders/acme --rate 3/s");
     first.vez("config set plan gold");
@@ -96,6 +96,7 @@ final class DefinitionsIT {
     second.vez("auth create --name acme --tenant acme");
     done(second, "import", file, "--yes");
     assertThat(second.vez("export")).isEqualTo(exported);
+    assertThat(second.vez("queue show orders")).containsPattern("retry-delays +0,10s,1m ");
     assertThat(second.vez("config list")).contains("throttle.api/v1", "throttle.orders/acme");
     assertThat(done(second, "import", file)).startsWith("The broker already matches");
   }

@@ -3,6 +3,7 @@ package dev.vez.systemtests.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.vez.cli.Invocation;
+import dev.vez.client.Message;
 import dev.vez.client.RetryAfter;
 import dev.vez.client.VezClient;
 import dev.vez.ports.runtime.Conditions;
@@ -11,6 +12,8 @@ import dev.vez.systemtests.harness.Brokers;
 import dev.vez.systemtests.harness.Queues;
 import java.io.StringWriter;
 import java.time.Duration;
+import java.util.List;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterEach;
@@ -57,7 +60,6 @@ final class JobCommandsIT {
     String id = output("publish jobs first --unique-key k");
 
     assertThat(error("publish jobs second --unique-key k")).contains("skip", "replace");
-    assertThat(vez("cancel jobs " + id).err()).contains("only if it is also the message's key");
     Invocation skipped = vez("publish jobs third --unique-key k --on-conflict skip");
     assertThat(skipped.out()).isEqualTo(id + "\n");
     assertThat(skipped.err()).startsWith("Skipped");
@@ -65,6 +67,58 @@ final class JobCommandsIT {
         .startsWith("Replaced");
     assertThat(output("queue peek jobs --unique-key k")).contains("key=k");
     assertThat(output("consume jobs --count 1")).contains("key=k", "fourth");
+  }
+
+  @Test
+  void shouldFindAJobByItsIdWithoutTheTenantThatItsKeyNeeds() {
+    output("queue set jobs --require-tenant");
+    String publish = "publish jobs text --tenant acme --unique-key k --on-conflict replace";
+    String older = output(publish + " --keep 1m");
+    String newer = output(publish);
+
+    assertThat(output("lookup jobs --id " + older)).contains("replaced by a newer job");
+    assertThat(output("cancel jobs --id " + older)).startsWith("Not found");
+    assertThat(output("lookup jobs " + newer)).contains("pending");
+    assertThat(error("lookup jobs k")).contains("tenant");
+    assertThat(error("cancel jobs " + UUID.randomUUID())).contains("tenant");
+
+    assertThat(output("cancel jobs " + newer)).startsWith("Cancelled");
+    assertThat(output("cancel jobs " + newer)).startsWith("Not found");
+    assertThat(output("lookup jobs " + newer)).contains("unknown");
+    assertThat(vez("lookup jobs " + newer).err()).contains("--handle", "--tenant");
+  }
+
+  @Test
+  void shouldNeitherCancelADeadLetterNorRedriveItWhileItsKeyIsHeld() {
+    String id = output("publish jobs first --unique-key k --keep 1m");
+    output("message dead-letter jobs " + id);
+    assertThat(error("cancel jobs k")).contains("vez message delete", "vez message redrive");
+
+    output("publish jobs second --unique-key k");
+    Invocation redrive = vez("redrive jobs.dlq");
+
+    assertThat(redrive.out()).contains(" 0 messages");
+    assertThat(redrive.err()).startsWith("Left 1 dead letter, because unfinished jobs hold");
+  }
+
+  @Test
+  void shouldShowThatAJobWaitsForItsKey() {
+    output("publish jobs first --unique-key k");
+    CompletableFuture<Void> end = new CompletableFuture<>();
+    try (VezClient client = VezClient.of(broker.address())) {
+      client.consume("jobs", 2, _ -> end.join());
+      try {
+        Conditions.await(() -> output("lookup jobs k").contains("running"));
+        String id = output("publish jobs second --unique-key k --on-conflict replace");
+        Conditions.await(() -> output("queue peek jobs --state scheduled").contains(id));
+
+        assertThat(output("message show jobs " + id))
+            .contains("waiting for a running job with the same key  age=");
+        assertThat(error("message retry jobs " + id)).contains("a running job has its key");
+      } finally {
+        end.complete(null);
+      }
+    }
   }
 
   @Test
@@ -77,9 +131,10 @@ final class JobCommandsIT {
   @Test
   void shouldLeaveTheExistingBatchAloneAfterASkip() {
     String first = output("batch open jobs done --unique-key k --type summary");
-    assertThat(error("batch open jobs done --unique-key k")).contains("skip");
+    assertThat(error("batch open jobs done --unique-key k --type summary")).contains("to skip");
 
-    String skipped = output("batch open jobs done --unique-key k --on-conflict skip");
+    String skipped =
+        output("batch open jobs done --unique-key k --type summary --on-conflict skip");
     output("batch add " + skipped + " jobs row");
     output("batch close " + skipped);
 
@@ -96,8 +151,7 @@ final class JobCommandsIT {
 
     output("cancel jobs k");
 
-    assertThat(output("lookup jobs k")).contains("cancelling its batch (1 unfinished");
-    assertThat(output("queue peek jobs")).contains("cancelling its batch");
+    assertThat(output("lookup jobs k")).contains("unknown");
     assertThat(error("batch close " + batch)).contains("was cancelled");
   }
 
@@ -165,27 +219,46 @@ final class JobCommandsIT {
     String member = output("batch add " + output(open) + " rows row --tenant acme");
     assertThat(output("batch members jobs import --tenant acme"))
         .containsSubsequence(member, "rows", "pending", "Found 1 of 1");
-    output("batch delete jobs import --tenant acme --yes");
+    output("cancel jobs import --tenant acme");
 
     output("batch add " + output(open) + " rows row --tenant acme");
     output("queue delete rows --yes");
+    List<String> views = List.of("lookup jobs import --tenant acme", "queue peek jobs");
+    assertThat(views).allSatisfy(view -> assertThat(output(view)).contains("times out"));
     output("batch close jobs import --tenant acme");
-    assertThat(output("lookup jobs import --tenant acme")).contains("a closed batch");
+    assertThat(views)
+        .allSatisfy(
+            view ->
+                assertThat(output(view)).contains("a closed batch").doesNotContain("times out"));
     assertThat(output("batch members jobs import --tenant acme")).contains("0 of 1", "deleted");
-    output("batch release jobs import --tenant acme");
+    output("batch release jobs import --tenant acme --yes");
     assertThat(output("consume jobs --count 1 --timeout 1m")).contains("done");
   }
 
   @Test
   void shouldPauseRunAndResumeASchedule() {
-    output("publish jobs report --unique-key nightly --every 1d --tenant acme");
+    output("publish jobs report --unique-key nightly --every 1d --catch-up 7d --tenant acme");
     output("schedule pause jobs nightly --tenant acme");
     assertThat(output("schedule list jobs"))
-        .containsSubsequence("nightly", "acme", "every 1d", "paused");
+        .containsSubsequence("nightly", "acme", "every 1d, catch-up 7d", "no", "paused");
     output("schedule run jobs nightly --tenant acme");
     assertThat(output("consume jobs --count 1 --timeout 1m")).contains("report");
     output("schedule resume jobs nightly --tenant acme");
     assertThat(output("schedule list jobs")).contains("nightly").doesNotContain("paused");
+  }
+
+  @Test
+  void shouldOnlyPauseADeclaredSchedule() {
+    try (VezClient client = VezClient.of(broker.address())) {
+      Message nightly = Message.of("jobs", "").uniqueKey("nightly").every(Duration.ofDays(1));
+      client.declareSchedules("jobs", List.of(nightly));
+    }
+
+    assertThat(error("cancel jobs nightly")).contains("declared", "vez schedule pause");
+    output("schedule pause jobs nightly");
+
+    assertThat(output("schedule list jobs")).containsPattern("every 1d +yes +paused");
+    assertThat(output("queue peek jobs")).contains("every 1d, declared, paused");
   }
 
   private static String output(String line) {

@@ -88,15 +88,18 @@ abstract class ChainAndBatchScenarios {
   void shouldPublishNothingForACancelledJobAndSaySo(Language language) throws Exception {
     ScenarioQueue queue = new ScenarioQueue(suite, language, "cancelled-then", Map.of());
     String id =
-        queue.publish("job", Map.of("then", queue.name, "awaits_stop", "return", "handle", "true"));
+        queue.publish(
+            "job", Map.of("then", queue.name, "awaits_stop", "return", "keep_ms", "3600000"));
     queue.consume(1);
     queue.awaitStart("job");
 
-    assertThat(queue.driver.cancel(queue.name, "", id)).isEqualTo("RUNNING");
+    assertThat(queue.cancelById("", id)).isEqualTo("RUNNING");
 
     queue.driver.awaitLog("was cancelled", "not published", id);
     queue.awaitEmpty();
     assertThat(queue.starts()).hasSize(1);
+    assertThat(queue.lookupById(id, 0)).containsEntry("state", "SUCCEEDED");
+    queue.driver.awaitOutcomes(id, "succeeded");
     assertThat(queue.driver.log())
         .filteredOn(line -> line.contains(id) && !line.startsWith("  ")) // Node.js indents fields.
         .singleElement(STRING)
@@ -105,8 +108,7 @@ abstract class ChainAndBatchScenarios {
 
   @ParameterizedTest
   @EnumSource
-  void shouldDropTheMembersOfACancelledBatchAndHoldItsKeyUntilTheyEnd(Language language)
-      throws Exception {
+  void shouldDropTheMembersOfACancelledBatchAndFreeItsKey(Language language) throws Exception {
     ScenarioQueue queue = new ScenarioQueue(suite, language, "restart", ONE_PER_LANE);
     queue.batch(
         IMPORT,
@@ -118,15 +120,49 @@ abstract class ChainAndBatchScenarios {
 
     assertThat(queue.driver.cancel(queue.name, "", "import")).isEqualTo("CANCELLED");
 
-    assertThat(queue.lookup("import", 50)).containsEntry("state", "CANCELLING");
-    assertThat(text(queue.batch(IMPORT, /* fails= */ false), "rejected"))
-        .isEqualTo("UNIQUE_KEY_CONFLICT");
-    assertThat(queue.driver.cancel(queue.name, "", "k")).isEqualTo("RUNNING");
-    assertThat(queue.lookup("import", 30_000)).containsEntry("state", "CANCELLED");
+    assertThat(queue.lookup("import", 0)).containsEntry("state", "CANCELLED");
     assertThat(text(queue.batch(IMPORT, /* fails= */ false), "status")).isEqualTo("created");
+    assertThat(queue.driver.cancel(queue.name, "", "k")).isEqualTo("RUNNING");
+    queue.awaitEmpty();
     queue.awaitStart("follow-up");
     assertThat(queue.started("started"))
         .containsExactly(queue.payload("running"), queue.payload("follow-up"));
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void shouldNotRunAMemberOfACancelledBatchAfterItsTimeout(Language language) throws Exception {
+    ScenarioQueue queue = new ScenarioQueue(suite, language, "late-member", Map.of());
+    Struct answer =
+        queue.batch(
+            Map.of("unique_key", "import", "batch_timeout_ms", "2000"),
+            /* fails= */ false,
+            queue.member(Map.of("unique_key", "late", "delay_ms", "2500")));
+    assertThat(text(answer, "status")).isEqualTo("created");
+
+    assertThat(queue.driver.cancel(queue.name, "", "import")).isEqualTo("CANCELLED");
+
+    assertThat(queue.lookup("late", 0)).containsEntry("state", "CANCELLED");
+    queue.consume(1);
+    queue.awaitEmpty();
+    assertThat(queue.starts()).isEmpty();
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void shouldSkipTheNextStepOfAMemberForAJobOutsideTheBatch(Language language) throws Exception {
+    ScenarioQueue queue = new ScenarioQueue(suite, language, "outside", Map.of());
+    queue.publish("holder", Map.of("unique_key", "k", "delay_ms", "3600000"));
+    queue.batch(
+        IMPORT,
+        /* fails= */ false,
+        queue.member(Map.of("then", queue.name, "then_key", "k", "then_on_conflict", "skip")));
+
+    queue.consume(1);
+
+    queue.awaitStart("follow-up");
+    assertThat(queue.started("counts")).containsExactly("", "0 1 0 1 false");
+    assertThat(queue.lookup("k", 0)).containsEntry("state", "SCHEDULED");
   }
 
   @ParameterizedTest

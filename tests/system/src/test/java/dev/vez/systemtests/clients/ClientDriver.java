@@ -222,7 +222,7 @@ final class ClientDriver implements AutoCloseable {
 
   /** Waits until the events so far have arrived. They precede the answer to a later command. */
   void awaitEvents(String queue) {
-    var _ = cancel(queue, "", "nothing");
+    var _ = ask(Map.of("do", "cancel", "queue", queue, "tenant", "", "unique_key", "nothing"));
   }
 
   /** Waits until a handler reports the stop signal, and checks its reason. */

@@ -100,7 +100,7 @@ abstract class ClientScenarios {
   @EnumSource
   void shouldMoveAPoisonMessageToTheDeadLetters(Language language) throws Exception {
     String queue = createQueue(language, "poison");
-    join(root.override(queue, Settings.newBuilder().setMaxAttempts(2)));
+    join(root.override(queue, Settings.newBuilder().setMaxAttempts(2).addRetryDelaysMs(0)));
     ClientDriver driver = driver(language);
     driver.consume(queue, 1);
 

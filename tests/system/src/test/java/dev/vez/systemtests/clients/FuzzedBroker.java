@@ -196,7 +196,8 @@ final class FuzzedBroker implements AutoCloseable {
     return PublishResult.newBuilder()
         .setMessageId(id)
         .setStatus(PublishStatus.PUBLISH_STATUS_CREATED)
-        .setUniqueKey(message.getIdAsKey() ? id : message.getUniqueKey())
+        .setUniqueKey(message.getUniqueKey())
+        .setHasHandle(message.getHandle() || !message.getUniqueKey().isEmpty())
         .build();
   }
 

@@ -107,6 +107,13 @@ final class JavaDriver {
   @JobType(name = "payment", queue = "typed", maxAttempts = 1)
   public record Payment() {}
 
+  /** A job that is retried at once, and then every hour. */
+  @JobType(
+      name = "reminder",
+      queue = "typed",
+      retryDelaysSeconds = {0, 3_600})
+  public record Reminder() {}
+
   /** The type of {@code clients/conformance/payloads.txt}. */
   @JobType(name = "sample", queue = "typed")
   public record Sample(
@@ -125,7 +132,8 @@ final class JavaDriver {
     static String relay(String payload) {
       HandlerTester tester = new HandlerTester();
       try {
-        Sample received = tester.run(_ -> {}, Message.of("typed", payload)).job().json(Sample.class);
+        Sample received =
+            tester.run(_ -> {}, Message.of("typed", payload)).job().json(Sample.class);
         return tester.run(_ -> {}, Message.of(received)).job().text();
       } catch (Decline | IllegalArgumentException e) {
         return "rejected: " + e.getMessage();
@@ -189,7 +197,9 @@ final class JavaDriver {
         CancelResult result =
             flag(command, "handle")
                 ? client.cancel(Objects.requireNonNull(lastHandle))
-                : client.cancel(queue, tenant, text(command, "unique_key"));
+                : command.containsFields("id")
+                    ? client.cancelById(queue, tenant, text(command, "id"))
+                    : client.cancel(queue, tenant, text(command, "unique_key"));
         say(Map.of("cancelled", result.name()));
       }
       case "cancel_all" -> say(Map.of("cancelled_all", client.cancelAll(queue, tenant)));
@@ -205,7 +215,11 @@ final class JavaDriver {
         say(Map.of("stopping", text(command, "id")));
       }
       case "declare_schedules" -> {
-        client.declareSchedules(queue, members(command).toList());
+        if (flag(command, "force")) {
+          client.forceSchedules(queue, members(command).toList());
+        } else {
+          client.declareSchedules(queue, members(command).toList());
+        }
         say(Map.of("declared", queue));
       }
       case "retry" -> {
@@ -228,7 +242,10 @@ final class JavaDriver {
       }
       case "relay" -> {
         List<Value> payloads = command.getFieldsOrThrow("payloads").getListValue().getValuesList();
-        say(Map.of("relayed", payloads.stream().map(Value::getStringValue).map(Sample::relay).toList()));
+        say(
+            Map.of(
+                "relayed",
+                payloads.stream().map(Value::getStringValue).map(Sample::relay).toList()));
       }
       case "batch" -> batch(client, queue, command);
       case "lookup" -> lookup(client, queue, command);
@@ -277,7 +294,9 @@ final class JavaDriver {
     JobStatus status =
         flag(command, "handle")
             ? client.lookup(Objects.requireNonNull(lastHandle), wait)
-            : client.lookup(queue, text(command, "tenant"), text(command, "unique_key"), wait);
+            : command.containsFields("id")
+                ? client.lookupById(queue, text(command, "tenant"), text(command, "id"), wait)
+                : client.lookup(queue, text(command, "tenant"), text(command, "unique_key"), wait);
     say(
         Map.of(
             "state", status.state().name(),
@@ -336,6 +355,11 @@ final class JavaDriver {
             case "visibility_timeout_ms" -> settings.visibilityTimeout(Duration.ofMillis(number));
             case "timeout_ms" -> settings.timeout(Duration.ofMillis(number));
             case "max_attempts" -> settings.maxAttempts(number);
+            case "retry_delays_ms" ->
+                settings.retryDelays(
+                    value.getListValue().getValuesList().stream()
+                        .map(delay -> Duration.ofMillis((long) delay.getNumberValue()))
+                        .toArray(Duration[]::new));
             case "concurrency" -> settings.concurrency(number);
             case "weight" -> settings.weight(number);
             case "shared_limits" ->
@@ -408,7 +432,8 @@ final class JavaDriver {
             .run(JobHandler.of(Invoice.class, (_, _) -> {}), Message.of(Invoice.of("")));
     return JobHandler.route(
         JobHandler.returning(Invoice.class, JavaDriver::handleInvoice),
-        JobHandler.of(Payment.class, (job, _) -> handle(job, "payment", Map.of())));
+        JobHandler.of(Payment.class, (job, _) -> handle(job, "payment", Map.of())),
+        JobHandler.of(Reminder.class, (job, _) -> handle(job, "reminder", Map.of())));
   }
 
   private static Object handleInvoice(Job job, Invoice invoice) throws InterruptedException {
@@ -489,7 +514,8 @@ final class JavaDriver {
       Message next =
           Message.of(headers.get("then"), name + " next" + padding)
               .header("takes_ms", "300")
-              .uniqueKey(headers.getOrDefault("then_key", ""));
+              .uniqueKey(headers.getOrDefault("then_key", ""))
+              .onConflict(onConflict(headers, "then_on_conflict"));
       String lane = headers.get("then_lane");
       job.chain(lane == null ? next : next.lane(lane.equals("none") ? "" : lane));
     }
@@ -610,9 +636,7 @@ final class JavaDriver {
             .headers(headers)
             .tenant(headers.getOrDefault("tenant", ""))
             .uniqueKey(headers.getOrDefault("unique_key", ""))
-            .onConflict(
-                OnConflict.valueOf(
-                    headers.getOrDefault("on_conflict", "fail").toUpperCase(Locale.ROOT)))
+            .onConflict(onConflict(headers, "on_conflict"))
             .idempotencyKey(headers.getOrDefault("key", ""))
             .lane(headers.getOrDefault("lane", ""))
             .handle(Boolean.parseBoolean(headers.get("handle")))
@@ -631,6 +655,10 @@ final class JavaDriver {
     }
     String limit = headers.get("limit");
     return limit == null ? message : message.limit(limit, 1);
+  }
+
+  private static OnConflict onConflict(Map<String, String> headers, String name) {
+    return OnConflict.valueOf(headers.getOrDefault(name, "fail").toUpperCase(Locale.ROOT));
   }
 
   private static String currentTrace() {

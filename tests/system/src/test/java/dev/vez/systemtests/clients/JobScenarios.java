@@ -8,11 +8,14 @@ import com.google.protobuf.Struct;
 import dev.vez.client.Job;
 import dev.vez.client.Message;
 import dev.vez.client.Published;
+import dev.vez.client.VezClient;
 import dev.vez.ports.runtime.Conditions;
+import dev.vez.protos.vez.v1.ChangeScheduleRequest;
 import dev.vez.protos.vez.v1.MessageState;
 import dev.vez.protos.vez.v1.OverrideRequest;
 import dev.vez.protos.vez.v1.PeekMessagesRequest;
 import dev.vez.protos.vez.v1.PeekedMessage;
+import dev.vez.protos.vez.v1.ScheduleAction;
 import dev.vez.protos.vez.v1.VezAdminGrpc;
 import java.time.Duration;
 import java.util.HashMap;
@@ -133,7 +136,45 @@ abstract class JobScenarios {
     var _ = suite.root().vez().cancel(broken); // It would be offered again for an hour.
   }
 
-  // Verdicts
+  // Retries and verdicts
+
+  @ParameterizedTest
+  @EnumSource
+  void shouldRetryAfterTheDelaysThatItDeclares(Language language) throws Exception {
+    ScenarioQueue queue =
+        new ScenarioQueue(
+            suite, language, "delays", Map.of("retry_delays_ms", List.of(0, 0, 3_600_000)));
+    queue.publish("job", Map.of("fails", "no"));
+
+    queue.consume(1);
+
+    PeekedMessage waiting = queue.awaitDelayed();
+    assertThat(Duration.ofMillis(waiting.getRemainingMs()).toMinutes()).isBetween(25L, 90L);
+    assertThat(waiting.getMessage().getMetadata().getAttempts()).isEqualTo(3);
+    Map<String, ?> none = Map.of("retry_delays_ms", List.of());
+    assertThat(
+            reason(
+                queue.driver.ask(
+                    Map.of("do", "declare_queue", "queue", queue.name, "settings", none))))
+        .isEqualTo("INVALID_ARGUMENT");
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void shouldNotUseUpFiveAttemptsWithinSeconds(Language language) throws Exception {
+    ScenarioQueue queue = new ScenarioQueue(suite, language, "outage", Map.of("max_attempts", 5));
+    String id = queue.publish("job", Map.of("fails", "no", "handle", "true"));
+
+    queue.consume(1);
+
+    PeekedMessage waiting =
+        queue.await(
+            each ->
+                each.getState() == MessageState.MESSAGE_STATE_RETRYING
+                    && each.getRemainingMs() > 2_000);
+    assertThat(waiting.getMessage().getMetadata().getAttempts()).isBetween(2, 3);
+    assertThat(queue.cancelById("", id)).isIn("CANCELLED", "RUNNING");
+  }
 
   @ParameterizedTest
   @EnumSource
@@ -504,8 +545,7 @@ abstract class JobScenarios {
           .containsExactly("PENDING", "CANCELLED", "UNKNOWN");
       assertThat(queue.useHandle(() -> queue.batch(headers, /* fails= */ false)))
           .endsWith("CANCELLED", "UNKNOWN");
-      assertThat(queue.driver.cancel(queue.name, tenant, queue.publish("by ID", headers)))
-          .isEqualTo("CANCELLED");
+      assertThat(queue.cancelById(tenant, queue.publish("by ID", headers))).isEqualTo("CANCELLED");
     }
     assertThat(suite.depth(queue.name)).isZero();
   }
@@ -559,6 +599,39 @@ abstract class JobScenarios {
     assertThat(queue.schedulesOf("acme")).containsExactly("renamed");
   }
 
+  @ParameterizedTest
+  @EnumSource
+  void shouldKeepTheSchedulesOfANewReleaseWhenAnOldOneRestarts(Language language) throws Exception {
+    ScenarioQueue queue = new ScenarioQueue(suite, language, "rollout", Map.of());
+    Map<String, ?> old = queue.member(hourly("a", "old"));
+    Map<String, ?> added = queue.member(hourly("a", "added"));
+    queue.declareSchedules(old);
+    queue.declareSchedules(old, added);
+    VezClient operator = suite.root().vez();
+    operator
+        .admin()
+        .changeSchedule(
+            ChangeScheduleRequest.newBuilder()
+                .setQueue(queue.name)
+                .setTenant("a")
+                .setUniqueKey("added")
+                .setAction(ScheduleAction.SCHEDULE_ACTION_PAUSE)
+                .build());
+
+    queue.declareSchedules(old);
+
+    queue.driver.awaitLog("newer declaration", queue.name);
+    assertThat(queue.schedulesOf("a")).containsExactlyInAnyOrder("old", "added");
+    String id = operator.lookup(queue.name, "a", "added").id();
+    assertThat(queue.cancelById("a", id)).isEqualTo("INVALID_ARGUMENT");
+    assertThat(reason(queue.tryPublish("other", hourly("a", "added"))))
+        .isEqualTo("UNIQUE_KEY_CONFLICT");
+    queue.forceSchedules(old);
+    assertThat(queue.schedulesOf("a")).containsExactly("old");
+    queue.forceSchedules(old, added);
+    assertThat(operator.lookup(queue.name, "a", "added").isPaused()).isTrue();
+  }
+
   private static Map<String, String> hourly(String tenant, String key) {
     return Map.of("tenant", tenant, "unique_key", key, "every_ms", HOUR);
   }
@@ -607,17 +680,15 @@ abstract class JobScenarios {
   void shouldWaitForAResult(Language language) throws Exception {
     ScenarioQueue queue = new ScenarioQueue(suite, language, "result", Map.of());
     Map<String, String> headers = Map.of("keep_ms", HOUR, "returns", "42", "takes_ms", "300");
-    Struct answer =
-        queue.driver.answer("single", queue.name, headers, List.of(queue.payload("job")));
-    String key = ClientDriver.list(answer, "unique_keys").getFirst();
-    assertThat(queue.lookup(key, 100)).containsEntry("state", "PENDING");
+    String id = queue.publish("job", headers);
+    assertThat(queue.lookupById(id, 100)).containsEntry("state", "PENDING");
 
     queue.consume(1);
 
-    assertThat(queue.lookup(key, 30_000))
+    assertThat(queue.lookupById(id, 30_000))
         .containsEntry("state", "SUCCEEDED")
         .containsEntry("result", "42");
-    assertThat(queue.started("unique_key")).containsExactly(key);
+    assertThat(queue.started("unique_key")).containsExactly("");
     assertThat(queue.lookup("never published", 30_000)).containsEntry("state", "UNKNOWN");
   }
 

@@ -13,6 +13,7 @@ import dev.vez.client.VezClient;
 import dev.vez.ports.runtime.Conditions;
 import dev.vez.protos.vez.v1.Delivery;
 import dev.vez.protos.vez.v1.ReceiveRequest;
+import dev.vez.protos.vez.v1.RetryMessagesRequest;
 import dev.vez.protos.vez.v1.SettleRequest;
 import dev.vez.protos.vez.v1.VezServiceGrpc;
 import java.time.Duration;
@@ -42,7 +43,7 @@ abstract class JobTypeScenarios {
 
   @BeforeEach
   void createQueue() {
-    vez().declareQueue(QUEUE, Settings.of().maxAttempts(10).maxRetryDelay(Duration.ZERO));
+    vez().declareQueue(QUEUE, Settings.of().maxAttempts(10).retryDelays(Duration.ZERO));
   }
 
   @AfterEach
@@ -136,6 +137,29 @@ abstract class JobTypeScenarios {
       assertThat(lastAttempts(worker, "failing")).containsExactly(false, true);
       assertThat(worker.events("started")).doesNotContain("exhausted");
       assertThat(worker.log()).noneMatch(line -> line.contains("cannot raise"));
+    }
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void shouldApplyTheRetryDelaysOfAType(Language language) throws Exception {
+    try (ClientDriver worker = suite.start(language)) {
+      vez().declareQueue(QUEUE, Settings.of().retryDelays(Duration.ofDays(1)));
+      Published failing = publish("reminder", "{}", Map.of("fails", "no"));
+      Published refused =
+          publish("reminder", "{}", Map.of("verdict", "retry_after", "retry_after", "0"));
+
+      worker.consumeTyped(QUEUE, 2);
+
+      for (Published job : List.of(failing, refused)) {
+        Conditions.await(() -> vez().lookup(job).attempts() == 2);
+        assertThat(vez().lookup(job).dueIn().toMinutes()).isBetween(25L, 90L);
+      }
+      vez().admin().retryMessages(RetryMessagesRequest.newBuilder().setQueue(QUEUE).build());
+      Conditions.await(() -> vez().lookup(failing).attempts() == 3);
+      assertThat(vez().lookup(failing).dueIn().toMinutes())
+          .as("the last delay repeats")
+          .isBetween(25L, 90L);
     }
   }
 

@@ -5,8 +5,12 @@ import static dev.vez.systemtests.clients.ClientDriver.text;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.Struct;
+import dev.vez.client.Message;
+import dev.vez.client.OnConflict;
 import dev.vez.client.Settings;
 import dev.vez.ports.runtime.Conditions;
+import dev.vez.protos.vez.v1.RedriveRequest;
+import dev.vez.protos.vez.v1.RedriveResponse;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.parallel.Execution;
@@ -123,7 +127,7 @@ abstract class KeyScenarios {
 
   @ParameterizedTest
   @EnumSource
-  void shouldRejectAHandleWithoutAKey(Language language) throws Exception {
+  void shouldGiveAMessageAHandleOnlyIfAsked(Language language) throws Exception {
     ScenarioQueue queue = new ScenarioQueue(suite, language, "bulk", Map.of());
 
     assertThat(queue.useHandle(() -> queue.publishMany("a", 1, Map.of())))
@@ -134,6 +138,123 @@ abstract class KeyScenarios {
         .containsOnly("INVALID_ARGUMENT");
     assertThat(queue.useHandle(() -> queue.publishMany("a", 2, Map.of("keep_ms", HOUR))))
         .containsExactly("PENDING", "CANCELLED", "CANCELLED");
+    Map<String, String> request = Map.of("key", "request 2", "handle", "true");
+    queue.publish("original", request);
+    assertThat(queue.useHandle(() -> queue.publish("duplicate", request)))
+        .containsExactly("PENDING", "CANCELLED", "UNKNOWN");
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void shouldNotReachANewerJobWithTheHandleOfAReplacedOne(Language language) throws Exception {
+    ScenarioQueue queue = new ScenarioQueue(suite, language, "old-handle", Map.of());
+    Message newer = Message.of(queue.name, "newer").uniqueKey("k").onConflict(OnConflict.REPLACE);
+
+    List<String> answers =
+        queue.useHandle(
+            () -> {
+              queue.publish("older", Map.of("unique_key", "k", "keep_ms", HOUR));
+              suite.root().vez().publish(newer);
+            });
+
+    assertThat(answers).containsExactly("REPLACED", "NOT_FOUND", "REPLACED");
+    assertThat(queue.lookup("k", 0)).containsEntry("state", "PENDING");
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void shouldNotSkipOrReplaceAJobOfAnotherType(Language language) throws Exception {
+    ScenarioQueue queue = new ScenarioQueue(suite, language, "other-type", Map.of());
+    String id = queue.publish("first", Map.of("unique_key", "k", "type", "ship"));
+
+    for (String rule : List.of("skip", "replace")) {
+      Struct answer =
+          queue.tryPublish("other", Map.of("unique_key", "k", "type", "bill", "on_conflict", rule));
+
+      assertThat(text(answer, "rejected")).isEqualTo(CONFLICT);
+    }
+    assertThat(queue.lookupById(id, 0)).containsEntry("state", "PENDING");
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void shouldStartAReplacementOnlyAfterTheRunningJob(Language language) throws Exception {
+    ScenarioQueue queue = new ScenarioQueue(suite, language, "reindex", Map.of());
+    String older = startAndReplace(queue);
+    queue.publish("unrelated", Map.of());
+    queue.awaitStart("unrelated");
+    assertThat(queue.lookup("k", 0)).containsEntry("state", "PENDING");
+
+    assertThat(queue.cancelById("", older)).isEqualTo("RUNNING");
+
+    queue.awaitEmpty();
+    assertThat(queue.started("started"))
+        .containsExactly(
+            queue.payload("older"), queue.payload("unrelated"), queue.payload("newer"));
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void shouldCancelAllJobsOfAKey(Language language) throws Exception {
+    ScenarioQueue queue = new ScenarioQueue(suite, language, "whole-key", Map.of());
+    startAndReplace(queue);
+
+    assertThat(queue.driver.cancel(queue.name, "", "k")).isEqualTo("RUNNING");
+
+    queue.awaitStop("older", "cancelled");
+    queue.awaitEmpty();
+    assertThat(queue.started("started")).containsExactly(queue.payload("older"));
+  }
+
+  /** Returns the ID of the older job, which has a next step, and runs until it is stopped. */
+  private static String startAndReplace(ScenarioQueue queue) {
+    String id =
+        queue.publish(
+            "older", Map.of("unique_key", "k", "awaits_stop", "return", "then", queue.name));
+    queue.consume(3);
+    queue.awaitStart("older");
+    queue.publish("newer", onConflict("replace"));
+    return id;
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void shouldLeaveADeadLetterToTheOperatorWhileItsKeyIsHeld(Language language) throws Exception {
+    ScenarioQueue queue = new ScenarioQueue(suite, language, "stale", Map.of());
+    String id =
+        queue.publish("older", Map.of("unique_key", "k", "keep_ms", HOUR, "verdict", "permanent"));
+    queue.consume(1);
+    assertThat(queue.awaitEnd("k")).containsEntry("state", "DEAD");
+    Conditions.await(() -> suite.depth(queue.name + ".dlq") == 1);
+    queue.publish("newer", Map.of("unique_key", "k", "delay_ms", HOUR));
+
+    RedriveResponse redrive =
+        suite
+            .root()
+            .vez()
+            .admin()
+            .redrive(RedriveRequest.newBuilder().setDeadLetterQueue(queue.name + ".dlq").build());
+
+    assertThat(List.of(redrive.getRedriven(), redrive.getLeft())).containsExactly(0L, 1L);
+    assertThat(queue.cancelById("", id)).isEqualTo("DEAD");
+    assertThat(queue.lookup("k", 0)).containsEntry("state", "SCHEDULED");
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void shouldAskForTheTenantIfTheQueueRequiresOne(Language language) throws Exception {
+    ScenarioQueue queue =
+        new ScenarioQueue(suite, language, "required", Settings.of().requireTenant(true));
+    String id = queue.publish("job", Map.of("tenant", "a", "unique_key", "k"));
+
+    Struct answer =
+        queue.driver.ask(
+            Map.of("do", "cancel", "queue", queue.name, "tenant", "", "unique_key", "k"));
+
+    assertThat(text(answer, "rejected")).isEqualTo("INVALID_ARGUMENT");
+    assertThat(queue.lookup("k", 0)).containsEntry("rejected", "INVALID_ARGUMENT");
+    assertThat(queue.cancelById("b", id)).isEqualTo("NOT_FOUND");
+    assertThat(queue.cancelById("a", id)).isEqualTo("CANCELLED");
   }
 
   @ParameterizedTest
@@ -174,7 +295,7 @@ abstract class KeyScenarios {
     queue.redrive();
 
     queue.awaitStart("job next");
-    assertThat(queue.lookup(id, 0)).containsEntry("state", "SUCCEEDED");
+    assertThat(queue.lookupById(id, 0)).containsEntry("state", "SUCCEEDED");
   }
 
   private static Map<String, String> onConflict(String rule) {

@@ -76,15 +76,20 @@ abstract class PayloadScenarios {
     for (int i = 0; i < cases.size(); i++) {
       Case each = cases.get(i);
       String answer = answers.get(i);
-      String description = language + " with " + each.line() + (isVerbatim ? "" : " as " + each.sent());
+      String description =
+          language + " with " + each.line() + (isVerbatim ? "" : " as " + each.sent());
       boolean isRejected = answer.startsWith("rejected: ");
       if (isRejected != each.isRejectedBy(language) && (isRejected || isVerbatim)) {
         softly.fail("%s: unexpected %s", description, answer);
       } else if (isRejected) {
         softly.assertThat(answer).as("%s", description).contains(each.field());
       } else {
-        softly.assertThat(valuesOf(answer)).as("%s", description).isEqualTo(valuesOf(each.original()));
-        accepted.add(new Case(each.line(), each.field(), each.rejecters(), each.original(), answer));
+        softly
+            .assertThat(valuesOf(answer))
+            .as("%s", description)
+            .isEqualTo(valuesOf(each.original()));
+        accepted.add(
+            new Case(each.line(), each.field(), each.rejecters(), each.original(), answer));
       }
     }
     return accepted;

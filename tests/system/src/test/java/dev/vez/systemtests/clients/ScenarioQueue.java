@@ -129,26 +129,35 @@ final class ScenarioQueue {
         Map.of("do", "declare_schedules", "queue", name, "members", List.of(members)));
   }
 
+  Struct forceSchedules(Object... members) {
+    return driver.ask(
+        Map.of(
+            "do", "declare_schedules", "queue", name, "members", List.of(members), "force", true));
+  }
+
   List<String> schedulesOf(String tenant) {
     return ClientDriver.list(
         driver.ask(Map.of("do", "list_schedules", "queue", name, "tenant", tenant)), "schedules");
   }
 
-  Map<String, String> lookup(String message, int waitMillis) {
+  /** Returns the result, or the reason why the call has failed. */
+  String cancelById(String tenant, String id) {
+    Struct answer = driver.ask(Map.of("do", "cancel", "queue", name, "tenant", tenant, "id", id));
+    return ClientDriver.text(answer, answer.containsFields("rejected") ? "rejected" : "cancelled");
+  }
+
+  Map<String, String> lookupById(String id, int waitMillis) {
+    return lookup("id", id, waitMillis);
+  }
+
+  Map<String, String> lookup(String key, int waitMillis) {
+    return lookup("unique_key", key, waitMillis);
+  }
+
+  private Map<String, String> lookup(String by, String job, int waitMillis) {
     Map<String, String> status = new HashMap<>();
     driver
-        .ask(
-            Map.of(
-                "do",
-                "lookup",
-                "queue",
-                name,
-                "tenant",
-                "",
-                "unique_key",
-                message,
-                "wait_ms",
-                waitMillis))
+        .ask(Map.of("do", "lookup", "queue", name, "tenant", "", by, job, "wait_ms", waitMillis))
         .getFieldsMap()
         .forEach((field, value) -> status.put(field, value.getStringValue()));
     return status;

@@ -11,18 +11,23 @@ import dev.vez.client.CancelResult;
 import dev.vez.client.Counts;
 import dev.vez.client.Job;
 import dev.vez.client.JobHandler;
+import dev.vez.client.JobStatus;
 import dev.vez.client.LaneLimits;
 import dev.vez.client.Message;
+import dev.vez.client.OnConflict;
 import dev.vez.client.Published;
 import dev.vez.client.Settings;
 import dev.vez.client.VezClient;
+import dev.vez.protos.vez.v1.Delivery;
 import dev.vez.protos.vez.v1.ExplainRequest;
 import dev.vez.protos.vez.v1.LaneStatus;
 import dev.vez.protos.vez.v1.ListLanesRequest;
 import dev.vez.protos.vez.v1.PauseRequest;
 import dev.vez.protos.vez.v1.PurgeMessagesRequest;
+import dev.vez.protos.vez.v1.ReceiveRequest;
 import dev.vez.protos.vez.v1.TenantStatus;
 import dev.vez.protos.vez.v1.VezAdminGrpc;
+import dev.vez.protos.vez.v1.VezServiceGrpc;
 import dev.vez.protos.vez.v1.WaitReason;
 import dev.vez.systemtests.harness.Broker;
 import dev.vez.systemtests.harness.Brokers;
@@ -289,6 +294,50 @@ final class SalvageIT {
               .extracting(Job::text, Job::type)
               .containsExactly(tuple("last", "report"));
         });
+  }
+
+  @Test
+  void shouldTellTheJobsOfOneKeyApart() {
+    Duration hour = Duration.ofHours(1);
+    List<Published> versions = new ArrayList<>();
+    withBroker(
+        data,
+        client -> {
+          VezClient vez = client.vez();
+          vez.declareQueue("jobs", Settings.of().visibilityTimeout(hour));
+          vez.publish(replacing("free", "replaced").keep(hour));
+          vez.cancel(vez.publish(replacing("free", "cancelled")));
+          versions.add(vez.publish(replacing("doc", "replaced").keep(hour)));
+          versions.add(vez.publish(replacing("doc", "running").keep(hour)));
+          assertThat(receive(client, 20_000)).hasSize(1);
+          versions.add(vez.publish(replacing("doc", "blocked")));
+          assertThat(receive(client, 0)).isEmpty();
+        });
+
+    assertThat(salvage()).contains("Salvaged everything");
+
+    withBroker(
+        folder.resolve("new"),
+        client -> {
+          VezClient vez = client.vez();
+          assertThat(versions)
+              .as("a salvage ends all leases")
+              .map(job -> vez.lookup(job).state())
+              .containsExactly(
+                  JobStatus.State.REPLACED, JobStatus.State.REPLACED, JobStatus.State.PENDING);
+          assertThat(vez.lookup("jobs", "", "doc").state()).isEqualTo(JobStatus.State.PENDING);
+          assertThat(vez.lookup("jobs", "", "free").state()).isEqualTo(JobStatus.State.UNKNOWN);
+          assertThat(client.take("jobs", 1)).extracting(Job::text).containsExactly("blocked");
+        });
+  }
+
+  private static Message replacing(String key, String text) {
+    return Message.of("jobs", text).uniqueKey(key).onConflict(OnConflict.REPLACE);
+  }
+
+  private static List<Delivery> receive(TestClient client, int waitMillis) {
+    var request = ReceiveRequest.newBuilder().setQueue("jobs").setWaitMs(waitMillis).build();
+    return join(client.call(VezServiceGrpc.getReceiveMethod(), request)).getDeliveriesList();
   }
 
   private static TenantStatus explain(TestClient client, String queue, String tenant) {

@@ -90,7 +90,7 @@ public final class JobWorkload implements AutoCloseable {
   /** Declares the queues and schedules, and starts the load. The broker must be running. */
   public void start() {
     Settings settings =
-        Settings.of().visibilityTimeout(VISIBILITY).maxAttempts(0).maxRetryDelay(POLL);
+        Settings.of().visibilityTimeout(VISIBILITY).maxAttempts(0).retryDelays(POLL);
     producer.declareQueue(jobs, settings);
     producer.declareQueue(lanes, settings.keepOrder(true).perLane(LaneLimits.of().concurrency(1)));
     for (int i = 0; i < SCHEDULES; i++) {

@@ -503,18 +503,18 @@ final class ConsoleIT {
 
     browser.click("Summary");
     browser.click("Delete messages");
-    browser.await("Delete 2 messages.*\\s+1 pending, 1 batch follow-up");
+    browser.await("Delete 2 messages.*\\s+1 pending, 1 batch follow-up. The members .* cancelled");
     browser.click("Delete messages");
     browser.await("2 messages of default in jobs deleted");
     browser.click("Cancel all");
-    browser.await("Cancel 1 message.*\\s+1 recurring schedule");
+    browser.await("Cancel up to 1 message.*\\s+1 recurring schedule.*Declared schedules remain");
     browser.click("Cancel all");
     browser.await("1 message of default in jobs cancelled");
   }
 
   @Test
   @Tag("extended")
-  void shouldShowTypesAndCancelledBatches() throws IOException, InterruptedException {
+  void shouldShowTypesAndNoTimeoutForAClosedBatch() throws IOException, InterruptedException {
     broker.start();
     api.call(DECLARE, "{'target': {'queue': 'jobs'}}");
     String publish = "{'queue': 'jobs', 'messages': [%s]}";
@@ -529,13 +529,67 @@ final class ConsoleIT {
         "{'batch': {'queue': 'jobs', 'uniqueKey': 'import-7', 'messageId': %s}}".formatted(id);
     api.call(ApiClient.PUBLISH, publish.formatted(member));
     api.receive("jobs");
-    api.call("vez.v1.VezService/Cancel", "{'queue': 'jobs', 'uniqueKeys': ['import-7']}");
 
     open("#/queues/jobs/batches");
-    browser.await("import-7\\s+summary\\s+default\\s+cancelled\\s+1\\s");
+    browser.await("Times out in[\\s\\S]+import-7\\s+summary\\s+default\\s+open\\s+1\\s");
+    broker.vez("batch close jobs import-7");
+    browser.await("Idle for\\s+import-7\\s+summary\\s+default\\s+closed");
     browser.click("import-7");
     browser.await(
-        "This batch was cancelled[\\s\\S]+holds its key[\\s\\S]+Type\\s+summary\\s+Unique key\\s+import-7");
+        "\\A(?![\\s\\S]*times out)[\\s\\S]+is closed[\\s\\S]+Type\\s+summary\\s+Unique key\\s+import-7");
+  }
+
+  @Test
+  @Tag("extended")
+  void shouldFollowTheJobsOfOneKey() throws IOException, InterruptedException {
+    broker.start("console.actions=true");
+    broker.vez("queue create jobs --require-tenant --visibility-timeout 1h");
+    String publish = "publish jobs text --tenant acme --unique-key doc --on-conflict replace";
+    broker.vez(publish);
+    api.nackNext("jobs", "'permanent': {}");
+    broker.vez(publish);
+    api.receive("jobs");
+    String blocked = broker.vez(publish + " --keep 1h").strip();
+    broker.vez("publish jobs other --tenant acme");
+    api.receive("jobs");
+
+    open("#/queues/jobs/dead");
+    browser.click("Redrive all");
+    browser.await("Redrive 1 dead letter");
+    browser.click("Redrive all");
+    browser.await("0 dead letters redriven. 1 left");
+
+    open("#/queues/jobs/scheduled");
+    browser.await("\\A(?![\\s\\S]*(Run now|Due in))[\\s\\S]+a running job with the same key");
+    browser.checkAppearance("blocked-jobs");
+    open("#/search/doc");
+    browser.await("doc\\s+jobs\\s+acme\\s+scheduled");
+    open("#/search/" + blocked);
+    browser.await("\\A(?![\\s\\S]*(Run now|is due))[\\s\\S]+This job is waiting for a running job");
+    browser.checkAppearance("blocked-job");
+
+    broker.vez(publish);
+    browser.await("This job was replaced");
+    open("#/search/" + blocked);
+    browser.await("1 message[\\s\\S]+jobs\\s+replaced");
+  }
+
+  @Test
+  @Tag("extended")
+  void shouldNotOfferToDeleteADeclaredSchedule() throws IOException, InterruptedException {
+    broker.start("console.actions=true");
+    api.call(DECLARE, "{'target': {'queue': 'jobs'}}");
+    api.call(
+        "vez.v1.VezAdmin/DeclareSchedules",
+        "{'queue': 'jobs', 'schedules': [{'uniqueKey': 'daily',"
+            + " 'repeat': {'everyMs': 86400000, 'catchUpMs': 604800000}}]}");
+
+    open("#/queues/jobs/schedules");
+    browser.await("Declared[\\s\\S]+every 1d, catch-up 7d\\s+yes");
+    browser.checkAppearance("declared-schedules");
+    browser.click("daily");
+    browser.await("\\A(?![\\s\\S]*Delete)[\\s\\S]+Pause[\\s\\S]+Only its application");
+    browser.checkAppearance("declared-schedule");
   }
 
   private void confirm(String action) {
@@ -614,6 +668,14 @@ final class ConsoleIT {
     browser.click("Reset timeout_ms");
     browser.click("Reset");
     browser.await("1m\\s+1m\\s+–");
+
+    browser.await("1s, 10s, 1m, 5m, 10m");
+    browser.click("Change retry_delays_ms");
+    browser.type("retry_delays_ms", "0,1s,2s,4s,8s,16s,32s,64s,128s,256s,512s, 10m");
+    browser.await("vez queue set jobs --retry-delays='0,1s,");
+    browser.click("Change");
+    browser.await("retry_delays_ms of jobs is 0, 1s, .*, 512s, 10m");
+    browser.checkAppearance("settings");
 
     browser.click("Change per_tenant.concurrency");
     browser.type("per_tenant.concurrency", "2000000");

@@ -100,7 +100,8 @@ final class ConsoleRepairIT {
     browser.click("Show batch");
     browser.await("1 member was not found");
 
-    confirm("Release follow-up", "vez batch release orphaned");
+    confirm(
+        "Release follow-up", "Cancel the unfinished members[\\s\\S]+vez batch release orphaned");
     finish("orphaned", 1);
   }
 
@@ -115,8 +116,6 @@ final class ConsoleRepairIT {
     browser.click("import-7");
 
     confirm("Cancel batch", "vez cancel hung import-7");
-    browser.await("This batch was cancelled");
-    confirm("Delete", "frees the key");
     browser.await("no longer here");
     finish("hung", 0);
   }

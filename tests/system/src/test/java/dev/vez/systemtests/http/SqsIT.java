@@ -798,7 +798,7 @@ final class SqsIT {
               JsonParser.parseString(
                   """
               {"delayMs": "5000", "ttlMs": "60000", "idempotencyScope": "queue", "keepOrder": true,
-               "maxRetryDelayMs": "0", "maxAttempts": 0, "idempotencyWindowMs": "300000",
+               "retryDelaysMs": ["0"], "maxAttempts": 0, "idempotencyWindowMs": "300000",
                "perTenant": {"concurrency": 1}}
               """));
     }

@@ -7,7 +7,6 @@ import dev.vez.client.Job;
 import dev.vez.client.JobStatus;
 import dev.vez.client.Limits;
 import dev.vez.client.Message;
-import dev.vez.client.Published;
 import dev.vez.client.Settings;
 import dev.vez.ports.runtime.Conditions;
 import dev.vez.protos.vez.v1.CreateGroupRequest;
@@ -343,7 +342,7 @@ final class RelayIT {
   }
 
   private static JobStatus lookup(String key) {
-    return client.vez().lookup(new Published("", Published.Status.CREATED, "options", "", key));
+    return client.vez().lookup("options", "", key);
   }
 
   private static List<Job> take(String queue, int count) {

@@ -131,7 +131,7 @@ final class BatchesAndChainsIT {
         .getSettingsBuilder()
         .setVisibilityTimeoutMs(2_000)
         .setMaxAttempts(0)
-        .setMaxRetryDelayMs(0);
+        .addRetryDelaysMs(0);
     repeated(client, VezAdminGrpc.getDeclareMethod(), request.build());
   }
 

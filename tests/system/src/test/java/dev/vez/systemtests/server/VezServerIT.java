@@ -206,7 +206,6 @@ final class VezServerIT {
     for (String entry :
         List.of(
             "queue.orders.max_attempts 3",
-            "queue.orders.max_retry_delay_ms 1500",
             "queue.orders.fair_by time",
             "queue.orders.max_per_consumer 2",
             "paused.orders true",

@@ -69,6 +69,7 @@ final class Attempt {
   boolean hasBegun; // Whether its handler has been called.
   long timeoutAt = NEVER;
   boolean isLastOfType; // The broker does not know this, so a failure must be made permanent.
+  long backoffMillis = -1; // The retry delay of its type; negative for none.
   @Nullable StopCause stopReason; // The first one, except that any other replaces LEASE_LOST.
   long graceEndsAt = NEVER;
   boolean isAbandoned; // Whether it was settled while its handler still ran.

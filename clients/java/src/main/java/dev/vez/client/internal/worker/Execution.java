@@ -32,7 +32,7 @@ final class Execution {
 
   /** Passes on what the handler has reported. The state machine needs it only for the next tick. */
   void update(WorkerStateMachine machine) {
-    machine.limit(attempt, job.timeoutMillis(), job.isLastOfType());
+    machine.limit(attempt, job.timeoutMillis(), job.isLastOfType(), job.backoffMillis());
     machine.progress(attempt, job.progress());
   }
 

@@ -20,6 +20,7 @@ public final class JobState {
   private volatile @Nullable StopCause stopReason;
   private volatile boolean hasKnownType;
   private volatile long timeoutMillis;
+  private volatile long backoffMillis = -1;
   private volatile boolean isLastOfType;
   private volatile Done output = Done.getDefaultInstance();
   private volatile @Nullable HandlerFailure failure;
@@ -108,6 +109,15 @@ public final class JobState {
 
   public void setTimeoutMillis(long millis) {
     timeoutMillis = millis;
+  }
+
+  /** Returns the retry delay of the job's type; negative for none. */
+  long backoffMillis() {
+    return backoffMillis;
+  }
+
+  public void setBackoffMillis(long millis) {
+    backoffMillis = millis;
   }
 
   /** Returns whether this is the last attempt that the queue or the job's type allows. */

@@ -165,10 +165,10 @@ final class Settlements {
       conclude(attempt, outcomeOf(nackResult));
     } else if (attempt.ack == null) {
       conclude(attempt, OutcomeKind.RELEASED);
-    } else if (status == SETTLE_STATUS_CANCELLED) {
-      shell.log(Notice.NOT_PUBLISHED, attempt, "");
-      conclude(attempt, OutcomeKind.CANCELLED);
     } else {
+      if (status == SETTLE_STATUS_CANCELLED) {
+        shell.log(Notice.NOT_PUBLISHED, attempt, "");
+      }
       conclude(attempt, OutcomeKind.SUCCEEDED);
     }
   }

@@ -427,11 +427,17 @@ final class WorkerStateMachine {
 
   // Running jobs
 
-  /** The job's type has a timeout, 0 for none, or allows no further attempt. */
-  void limit(Attempt attempt, long timeoutMillis, boolean isLastAttempt) {
+  /**
+   * The job's type has a timeout, 0 for none, allows no further attempt, or has a retry delay,
+   * negative for none.
+   */
+  void limit(Attempt attempt, long timeoutMillis, boolean isLastAttempt, long backoffMillis) {
     if (attempt.hasSlot()) {
       attempt.limitTime(timeoutMillis);
       attempt.isLastOfType |= isLastAttempt;
+      if (backoffMillis >= 0) {
+        attempt.backoffMillis = backoffMillis;
+      }
     }
   }
 
@@ -483,6 +489,10 @@ final class WorkerStateMachine {
     String type = Settlements.jobType(attempt);
     if (attempt.isLastOfType && Attempt.usesAttempt(result)) {
       nack.setPermanent(Permanent.getDefaultInstance());
+    }
+    // With any verdict, because an invalid one becomes an ordinary failure.
+    if (attempt.backoffMillis >= 0) {
+      nack.setBackoffMs(attempt.backoffMillis);
     }
     if (nack.getAbandoned() || nack.hasDecline()) {
       nack.setJobType(type);

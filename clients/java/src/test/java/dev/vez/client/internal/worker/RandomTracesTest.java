@@ -210,7 +210,8 @@ final class RandomTracesTest {
       if (chance(0.1)) {
         return "progress " + job + " value=" + pick("1 2 3");
       } else if (chance(0.05)) {
-        return "limit " + job + option(0.5, "timeout=500ms") + option(0.5, "last");
+        String backoff = option(0.5, "backoff=" + pick("0s 10s"));
+        return "limit " + job + option(0.5, "timeout=500ms") + option(0.5, "last") + backoff;
       } else if (job.hashCode() % 7 == 0 && chance(0.95)) {
         return "tick"; // It hangs.
       }

@@ -125,7 +125,12 @@ final class Scenario implements Shell {
       case "answer" -> answer(response.addSettledBuilder(), event);
       case "stop" -> response.addStopped(ByteString.copyFromUtf8(event.first));
       case "begin" -> begin(job(event), false);
-      case "limit" -> machine.limit(job(event), event.millis("timeout", 0), event.has("last"));
+      case "limit" ->
+          machine.limit(
+              job(event),
+              event.millis("timeout", 0),
+              event.has("last"),
+              event.millis("backoff", -1));
       case "progress" -> machine.progress(job(event), ByteString.copyFromUtf8(event.text("value")));
       case "return" -> {
         Done.Builder ack = Done.newBuilder();
@@ -249,7 +254,9 @@ final class Scenario implements Shell {
       String verdict = lower(each.getVerdictCase()).replace("verdict_not_set", "");
       String abandoned = each.getAbandoned() ? "abandoned" : "";
       String worked = worked(each.getWorkedMs());
-      all.add(sent("nack", each.getLeaseId(), verdict, abandoned, each.getJobType(), worked));
+      String backoff = each.hasBackoffMs() ? "after" + each.getBackoffMs() + "ms" : "";
+      all.add(
+          sent("nack", each.getLeaseId(), verdict, abandoned, each.getJobType(), backoff, worked));
     }
     for (var each : settle.getExtendsList()) {
       all.add(sent("extend", each.getLeaseId(), each.getProgress().toStringUtf8()));

@@ -1,35 +1,73 @@
 package dev.vez.domain.record;
 
 import dev.vez.domain.message.BatchCounts;
+import dev.vez.domain.message.BatchRef;
 import dev.vez.domain.message.Bytes;
 import dev.vez.domain.message.Recurrence;
+import org.jspecify.annotations.Nullable;
 
-/** What a {@link UniqueKeyRecord} stores about its message, in addition to the message's place. */
-public sealed interface UniqueKeyState {
-  UniqueKeyState NONE = new None();
+/** What a {@link JobRecord} stores about its job, in addition to the job's place. */
+public sealed interface JobDetails {
+  JobDetails NONE = new None();
 
   /** The state of most messages. */
-  record None() implements UniqueKeyState {}
+  record None() implements JobDetails {}
 
   /**
    * The batch for which a follow-up waits.
    *
    * @param isClosed whether only the acks of members can add members
-   * @param isCancelled whether its members are dropped at their turn, and its follow-up never runs.
-   *     Implies {@code isClosed}
    * @param progressMicros log time at which the batch was opened or closed, or a member last joined
    *     or ended
+   * @param parent the batch whose cancellation covers this one, or null
+   * @param timeoutMillis how long the batch may be open without a new member
+   * @param deadlineMicros log time at which it times out, if it is still open
    */
-  record Batch(BatchCounts counts, boolean isClosed, boolean isCancelled, long progressMicros)
-      implements UniqueKeyState {
+  record Batch(
+      BatchCounts counts,
+      boolean isClosed,
+      long progressMicros,
+      @Nullable BatchRef parent,
+      long timeoutMillis,
+      long deadlineMicros)
+      implements JobDetails {
+
+    /** Maximum number of batches that can enclose a job. */
+    public static final int DEPTH_MAX = 8;
+
+    /** Returns a batch that is opened at a log time. */
+    public static Batch opened(@Nullable BatchRef parent, long timeoutMillis, long nowMicros) {
+      return new Batch(
+          BatchCounts.ZERO,
+          false,
+          nowMicros,
+          parent,
+          timeoutMillis,
+          nowMicros + timeoutMillis * 1_000);
+    }
+
     /** Returns the batch of a waiting follow-up. */
-    public static Batch of(UniqueKeyState state) {
-      return state instanceof Batch batch ? batch : new Batch(BatchCounts.ZERO, false, false, 0);
+    public static Batch of(JobDetails details) {
+      return (Batch) details;
+    }
+
+    /** Returns the batch after members have joined or ended. A new member restarts the timeout. */
+    public Batch plus(BatchCounts change, long nowMicros) {
+      long deadline = change.total() > 0 ? nowMicros + timeoutMillis * 1_000 : deadlineMicros;
+      return new Batch(counts.plus(change), isClosed, nowMicros, parent, timeoutMillis, deadline);
+    }
+
+    public Batch closedAt(long nowMicros) {
+      return new Batch(counts, true, nowMicros, parent, timeoutMillis, deadlineMicros);
+    }
+
+    public Batch withParent(@Nullable BatchRef newParent) {
+      return new Batch(counts, isClosed, progressMicros, newParent, timeoutMillis, deadlineMicros);
     }
 
     /** Returns the counts as clients see them. */
     public BatchCounts reportedCounts() {
-      return isClosed && !isCancelled ? counts : counts.asPartial();
+      return isClosed ? counts : counts.asPartial();
     }
 
     /** Whether the follow-up has nothing left to wait for. */
@@ -39,14 +77,15 @@ public sealed interface UniqueKeyState {
   }
 
   /** What a running job has last reported. The next attempt receives it. */
-  record Progress(Bytes bytes) implements UniqueKeyState {}
+  record Progress(Bytes bytes) implements JobDetails {}
 
-  /** How a message has ended. The unique key then belongs to the row with its result. */
-  enum Outcome implements UniqueKeyState {
+  /** How a message has ended. Its record then leads to the row with its result. */
+  enum Outcome implements JobDetails {
     SUCCEEDED,
     DEAD,
     CANCELLED,
-    EXPIRED
+    EXPIRED,
+    REPLACED
   }
 
   /**
@@ -56,7 +95,7 @@ public sealed interface UniqueKeyState {
    * @param dueMicros log time of the next run, including the rule's offset
    * @param plannedMillis wall clock of the next run without the rule's offset, in epoch
    *     milliseconds. For an interval, it is only for display
-   * @param isPaused whether planned runs are omitted. Their times still advance
+   * @param isPaused whether planned runs are skipped. Their times still advance
    * @param requestedMicros log time at which an extra run was requested that has not started yet; 0
    *     for none
    */
@@ -68,7 +107,7 @@ public sealed interface UniqueKeyState {
       Runs runs,
       boolean isPaused,
       long requestedMicros)
-      implements UniqueKeyState {
+      implements JobDetails {
 
     private static final String RUN_PREFIX = "@";
 
@@ -76,15 +115,15 @@ public sealed interface UniqueKeyState {
      * The runs so far.
      *
      * @param lastMillis planned time of the last run in epoch milliseconds; 0 before the first one
-     * @param skipped number of runs that were skipped, because the previous run had not ended
-     * @param skippedInRow how many of those were skipped since the last run started
+     * @param skipped number of planned times that got no run
+     * @param skippedInRow how many were skipped because the last run had not ended
      */
     public record Runs(long lastMillis, long skipped, long skippedInRow) {
       public static final Runs NONE = new Runs(0, 0, 0);
 
-      /** Counts a skipped run. */
-      public Runs afterSkip() {
-        return new Runs(lastMillis, skipped + 1, skippedInRow + 1);
+      /** Counts planned times that get no run, because the last run has not ended or otherwise. */
+      public Runs afterSkips(long count, boolean isRunning) {
+        return new Runs(lastMillis, skipped + count, skippedInRow + (isRunning ? count : 0));
       }
     }
 
@@ -93,9 +132,19 @@ public sealed interface UniqueKeyState {
       return RUN_PREFIX + scheduleKey;
     }
 
+    /** Reverts {@link #runKeyOf}. */
+    public static String scheduleKeyOf(String runKey) {
+      return runKey.substring(RUN_PREFIX.length());
+    }
+
     /** Whether {@link #runKeyOf} has returned this key. */
     public static boolean isRunKey(String uniqueKey) {
       return uniqueKey.startsWith(RUN_PREFIX);
+    }
+
+    /** Whether each missed time gets a run, as long as it is within the rule's window. */
+    public boolean catchesUp() {
+      return rule.catchUpMillis() > 0 && !isPaused;
     }
 
     /** Returns the log time from which the leader is asked for the next run, planned or extra. */
