@@ -69,7 +69,7 @@ func TestPayloadIsSentExactlyOrRejected(t *testing.T) {
 		Secret string `json:"-"`
 	}
 	type event struct {
-		time.Time // Its MarshalJSON replaces that of the struct.
+		time.Time // Embedding promotes its MarshalJSON to the struct.
 		Name      string
 	}
 	for _, each := range [][2]string{

@@ -8,7 +8,7 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
 
 /**
  * Finds this thread's JDBC and JPA transactions. Spring offers callbacks only for the innermost
- * transaction, although those of other transaction managers stay open around it.
+ * transaction, but other transaction managers may still have outer transactions open.
  */
 final class JdbcTransactions {
 

@@ -43,7 +43,7 @@ public record DeclareSchedules(
       permits Declared, NotCurrent, Conflict, TooManyTenants, CommandOutcome.QueueNotFound {}
 
   /**
-   * The queue has the declared schedules, or those of a newer declaration.
+   * The declaration was applied, or was ignored because a newer one supersedes it.
    *
    * @param changed number of schedules that were created or changed
    * @param removed number of schedules that have ended

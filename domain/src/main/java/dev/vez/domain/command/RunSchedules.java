@@ -33,8 +33,8 @@ public record RunSchedules(QueueId queue, List<Answer> answers, long tenantBytes
    * @param nextMillis for cron: the next planned time, in epoch milliseconds
    * @param delayMillis for cron: the time until {@code nextMillis} plus the rule's offset; negative
    *     while the schedule catches up
-   * @param missed for cron: how many planned times before {@code nextMillis} get no run, not
-   *     counting that of {@code run}
+   * @param missed for cron: the number of missed runs before {@code nextMillis}, excluding {@code
+   *     run} itself
    */
   public record Answer(
       String uniqueKey,

@@ -255,7 +255,7 @@ final class Publisher {
     }
   }
 
-  /** Stores a message that was accepted, and returns its ID, or that of the schedule it changes. */
+  /** Stores an accepted message and returns its ID. An updated schedule keeps its existing ID. */
   MessageId put(MessageQueue queue, NewMessage message) {
     Flow flow = queue.flowFor(message.tenant());
     MessagePosition position = group.entry.nextPosition();

@@ -113,7 +113,7 @@ final class PublishingAcks {
     /** The messages that are not stored. */
     private final SequencedSet<MessageId> skipped = new LinkedHashSet<>();
 
-    /** Those of them whose request the holder of their key takes over. */
+    /** The skipped messages whose options are merged into the job that holds their key. */
     private final SequencedSet<MessageId> merged = new LinkedHashSet<>();
 
     private final Map<RecordKey.OfUniqueKey, UniqueKeyClaim> claimed = new LinkedHashMap<>();

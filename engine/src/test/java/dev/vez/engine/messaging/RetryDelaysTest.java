@@ -23,7 +23,7 @@ import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/** Whose retry delays apply: those of the queue, of the job type, or of a verdict. */
+/** The source of the retry delays: the queue, the job type or a verdict. */
 class RetryDelaysTest {
 
   private static final String QUEUE = "mail";

@@ -1153,7 +1153,7 @@ final class MessageLedger {
     }
   }
 
-  /** The backoff is that of the nack, or else of the queue, and is up to a quarter shorter. */
+  /** Uses the nack's backoff, or else the queue's. Jitter shortens it by up to 25 %. */
   private void judgeBackoff(Standing before, Standing now, @Nullable NackMessage nack) {
     LongSummaryStatistics millis =
         nack == null || nack.backoffMillis() < 0

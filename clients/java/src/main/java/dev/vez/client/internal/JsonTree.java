@@ -74,7 +74,8 @@ final class JsonTree {
           throw new Inexact(depth == 0 ? "occurs twice" : "has a key that occurs twice");
         }
       } catch (Inexact e) {
-        throw depth == 0 ? e.within(key) : e; // Deeper keys may be those of a map, which are data.
+        // Report only top-level field names: a nested key may be a map key with user data.
+        throw depth == 0 ? e.within(key) : e;
       }
     }
     return members;

@@ -72,7 +72,7 @@ public final class JobIndex {
     return key == null ? null : find(queue, key.newest());
   }
 
-  /** Returns the job that a caller means, or null. */
+  /** Resolves a reference by unique key, then by ID. Returns null if no job matches. */
   public @Nullable Job find(MessageQueue queue, JobRef ref) {
     Job job = newest(queue, ref.uniqueKey());
     if (job != null || ref.id() == null) {

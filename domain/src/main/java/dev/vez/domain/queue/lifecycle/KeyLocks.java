@@ -73,7 +73,7 @@ public final class KeyLocks {
     return true;
   }
 
-  /** Lets the jobs continue whose predecessors the entry has ended. */
+  /** Unblocks the jobs whose unique keys the current entry has unlocked. */
   public void unblock() {
     for (var key = leases.pollUnlockedKey(); key != null; key = leases.pollUnlockedKey()) {
       MessageQueue queue = group.queue(key.queue());

@@ -141,7 +141,7 @@ public final class KeyedMessages {
         != null;
   }
 
-  /** Returns the batch that covers a new message. A next step can inherit another than its own. */
+  /** Returns the batch whose cancellation applies to a new message. Next steps inherit it. */
   private static @Nullable BatchRef cancelledWith(
       MessageMetadata message, Publication publication) {
     return message.traits().batch() == null

@@ -157,7 +157,7 @@ public final class Schedules {
     return new ChangeMessage.Changed();
   }
 
-  /** A run that waits for a time continues at once, instead of an extra run. */
+  /** Requests a run now. If the current run is delayed, ends its delay instead. */
   private ChangeMessage.Outcome runNow(WaitingMessage row, String key, Schedule schedule) {
     MessageQueue queue = row.flow().queue;
     JobIndex.Job run = jobs.newest(queue, Schedule.runKeyOf(key));

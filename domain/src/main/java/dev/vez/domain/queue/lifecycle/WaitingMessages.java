@@ -168,7 +168,7 @@ public final class WaitingMessages {
     return row.message().isRetry() && isDelayed(row);
   }
 
-  /** Whether a message waits for a time: that of its delay, its snooze or its retry. */
+  /** Whether a message is delayed, snoozed or in retry backoff. */
   boolean isDelayed(WaitingMessage row) {
     return row.place() instanceof Place.Delayed
         ? row.place().kind() == RowKind.MESSAGE

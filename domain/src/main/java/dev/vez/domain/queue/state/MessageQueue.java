@@ -177,7 +177,7 @@ public final class MessageQueue extends Ring.Link<MessageQueue> {
     return settings.flag(Setting.KEEP_ORDER) && (message.lane().isActive() || !hasLanes);
   }
 
-  /** Returns its backoff in milliseconds. A {@code NAME.dlq} has that of its owner by default. */
+  /** Returns its backoff in milliseconds. {@code NAME.dlq} inherits from {@code NAME}. */
   public List<Long> retryDelays() {
     MessageQueue owner =
         settings.has(Setting.RETRY_DELAYS)
